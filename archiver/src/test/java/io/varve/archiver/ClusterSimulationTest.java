@@ -33,7 +33,14 @@ class ClusterSimulationTest {
     void livesThatOnceFailed() throws Exception {
         for (long seed :
                 new long[] {
-                    2635338723L, 772672384L, 2844160503L, 941522116L, 3553879310L, 2372125263L
+                    2635338723L,
+                    772672384L,
+                    2844160503L,
+                    941522116L,
+                    3553879310L,
+                    2372125263L,
+                    201909778L,
+                    1722L
                 }) {
             live(seed);
         }

@@ -237,15 +237,14 @@ final class PartitionReader {
         PartitionState moved = ledger.snapshot();
         List<EpochStart> epochs = new ArrayList<>(moved.epochs());
         epochs.addAll(epochsBehind);
-        // Segments end in front of open transactions, and journals that are lost may have more of
-        // a producer: it is forgotten.
+        // Journals that are lost may have more of a producer: it is forgotten. An end that only a
+        // deletion has moved is no such loss.
         List<ProducerState> producers =
-                end > known.highWatermark()
+                end > Math.max(known.highWatermark(), logStart)
                         ? List.of()
                         : moved.producers().stream()
                                 .filter(producer ->
-                                        producer.openTxnFirstOffset().orElse(archivedEnd)
-                                                >= archivedEnd)
+                                        !isEndedInSegments(producer, logStart, archivedEnd))
                                 .toList();
         return new PartitionState(
                 known.id(),
@@ -259,6 +258,13 @@ final class PartitionReader {
                 epochs,
                 aborted(moved, archivedEnd, sections),
                 producers);
+    }
+
+    /// Segments end in front of open transactions, so a transaction that they reach into was ended
+    /// in a lost journal. One whose first records were only deleted is still open.
+    private static boolean isEndedInSegments(
+            ProducerState producer, long logStart, long archivedEnd) {
+        return Math.max(logStart, producer.openTxnFirstOffset().orElse(archivedEnd)) < archivedEnd;
     }
 
     /// Leader epochs that only segments tell, because they reach further than the journals.

@@ -121,6 +121,16 @@ class TransactionDecisionsTest {
     }
 
     @Test
+    void anOpenTransactionWhoseFirstRecordsWereDeletedIsAborted() throws Exception {
+        begin();
+        cluster.appendTransactional("orders", 0, 2, PRODUCER, 0);
+        cluster.appendTransactional("orders", 0, 2, PRODUCER, 2);
+        cluster.moveLogStart("orders", 0, 2);
+
+        assertThat(markersOfTheRestore()).containsExactly(BatchFacts.Kind.ABORT_MARKER);
+    }
+
+    @Test
     void whatWasToBeCommittedIsCommitted() throws Exception {
         begin();
         cluster.appendTransactional("orders", 0, 2, PRODUCER, 0);
