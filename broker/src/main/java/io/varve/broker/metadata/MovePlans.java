@@ -200,7 +200,7 @@ final class MovePlans {
         if (whole) {
             ShardRow next = way.from().withReplicas(replicas(image, way.replicas()));
             records.add(ShardTable.record(next));
-            partitions.forEach(each -> madeWith(each.id(), next));
+            partitions.forEach(each -> recordReplicas(each.id(), next));
         }
         int room = 0;
         for (Wanted each : partitions) {
@@ -231,11 +231,11 @@ final class MovePlans {
         }
     }
 
-    /// As many replicas are what the partition wants from now on: a shard that has fewer than its
-    /// partitions were made with gets more.
-    private void madeWith(PartitionId id, ShardRow row) {
+    /// The partition's own record says how many replicas it wants from now on. The group
+    /// coordinator reads there in which racks they are.
+    private void recordReplicas(PartitionId id, ShardRow row) {
         PartitionRegistration partition = image.topics().getPartition(id.topicId(), id.partition());
-        if (partition != null && partition.replicas.length != row.replicas().size()) {
+        if (partition != null) {
             records.add(
                     TopicPlans.partitionRecord(
                             id.topicId(), id.partition(), row, PartitionEpochs.base(partition)));

@@ -127,6 +127,21 @@ class PartitionMovesTest extends ControllerWorld {
         assertThat(metadata.shards().row(shard).orElseThrow().nodes()).containsExactly(3, 2);
     }
 
+    /// Assignors of groups look there for the racks of a partition.
+    @Test
+    void recordsOfPartitionsNameTheBrokersThatTheirShardMovedTo() {
+        int shard = shardOf(0);
+        int from = metadata.shards().row(shard).orElseThrow().nodes().getFirst();
+        int to = from % 3 + 1;
+        join(controller.report(new ShardReport(shard, from, 1, List.of(from))));
+
+        reassign(partitionsIn(shard), List.of(to));
+
+        assertThat(shardOf(0)).isEqualTo(shard);
+        assertThat(metadata.topic("t").orElseThrow().partitions().get(0).replicas)
+                .containsExactly(to);
+    }
+
     @Test
     void shardsThatStayEmptyGoButForThoseThatNewPartitionsWant() {
         for (int partition = 0; partition < 4; partition++) {
