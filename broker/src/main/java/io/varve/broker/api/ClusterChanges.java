@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.api;
 
+import io.varve.broker.config.BrokerConfig;
 import io.varve.broker.metadata.AclChanges;
 import io.varve.broker.metadata.ConfigChange;
 import io.varve.broker.metadata.ConfigResult;
@@ -36,6 +37,9 @@ import org.apache.kafka.server.authorizer.AclDeleteResult;
 public interface ClusterChanges {
     /// Whether topics that clients only mention are created (`auto.create.topics.enable`).
     boolean autoCreate();
+
+    /// Whether topics can be deleted (`delete.topic.enable`).
+    boolean topicsDeletable();
 
     CompletableFuture<List<TopicResult>> createTopics(List<NewTopic> topics, boolean validateOnly);
 
@@ -86,12 +90,17 @@ public interface ClusterChanges {
             Controller controller,
             TokenChanges tokens,
             ControllerLink anywhere,
-            boolean autoCreate,
+            BrokerConfig.Topics settings,
             Map<String, String> offsetsTopicConfigs) {
         return new ClusterChanges() {
             @Override
             public boolean autoCreate() {
-                return autoCreate;
+                return settings.autoCreate();
+            }
+
+            @Override
+            public boolean topicsDeletable() {
+                return settings.deletable();
             }
 
             @Override

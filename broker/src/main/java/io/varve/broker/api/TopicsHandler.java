@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// CreateTopics, DeleteTopics and CreatePartitions: asks the controller. A name that stands twice
 /// in a request is refused, as in Kafka. Thread-safe.
 final class TopicsHandler {
+    private static final short KNOWS_DELETION_DISABLED = 3;
     private static final short TOPIC_IDS_IN_DELETE = 6;
 
     private final ClusterChanges changes;
@@ -211,15 +212,19 @@ final class TopicsHandler {
                     named
                             ? new TopicToDelete.ByName(state.name())
                             : new TopicToDelete.ById(state.topicId());
-            if (named == identified || !seen.add(topic)) {
+            if (!changes.topicsDeletable()) {
+                Errors error =
+                        request.version() >= KNOWS_DELETION_DISABLED
+                                ? Errors.TOPIC_DELETION_DISABLED
+                                : Errors.INVALID_REQUEST;
+                data.responses().add(notDeleted(state, error, error.message()));
+            } else if (named == identified || !seen.add(topic)) {
                 data.responses()
                         .add(
-                                new DeletableTopicResult()
-                                        .setName(state.name())
-                                        .setTopicId(state.topicId())
-                                        .setErrorCode(Errors.INVALID_REQUEST.code())
-                                        .setErrorMessage(
-                                                "Specify each topic once, by name or by id."));
+                                notDeleted(
+                                        state,
+                                        Errors.INVALID_REQUEST,
+                                        "Specify each topic once, by name or by id."));
             } else {
                 wanted.add(topic);
             }
@@ -229,6 +234,15 @@ final class TopicsHandler {
                     results.forEach(result -> data.responses().add(deleted(result)));
                     return new DeleteTopicsResponse(data);
                 });
+    }
+
+    private static DeletableTopicResult notDeleted(
+            DeleteTopicState topic, Errors error, String message) {
+        return new DeletableTopicResult()
+                .setName(topic.name())
+                .setTopicId(topic.topicId())
+                .setErrorCode(error.code())
+                .setErrorMessage(message);
     }
 
     private static DeletableTopicResult deleted(TopicResult result) {

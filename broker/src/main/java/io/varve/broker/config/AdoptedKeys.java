@@ -197,7 +197,6 @@ final class AdoptedKeys {
                 STRING,
                 "",
                 "Class that decides how much each client may use.");
-        relied(keys, "delete.topic.enable", BOOLEAN, true, "Whether topics can be deleted.");
         relied(
                 keys,
                 "config.providers",

@@ -128,6 +128,7 @@ public record BrokerConfig(
             int partitions,
             short replication,
             boolean autoCreate,
+            boolean deletable,
             int maxMessageBytesLimit,
             int offsetsPartitions,
             short offsetsReplication,

@@ -185,6 +185,7 @@ final class BrokerConfigReader {
                 values.integer(BrokerKeys.NUM_PARTITIONS),
                 (short) values.integer(BrokerKeys.REPLICATION),
                 values.flag(BrokerKeys.AUTO_CREATE),
+                values.flag(BrokerKeys.DELETE_TOPICS),
                 Math.max(wanted, limit),
                 values.integer(BrokerKeys.OFFSETS_PARTITIONS),
                 (short) values.integer(BrokerKeys.OFFSETS_REPLICATION),

@@ -37,6 +37,7 @@ public final class BrokerKeys {
     static final String NUM_PARTITIONS = "num.partitions";
     static final String REPLICATION = "default.replication.factor";
     static final String REPLICA_LAG = "replica.lag.time.max.ms";
+    static final String DELETE_TOPICS = "delete.topic.enable";
     static final String AUTO_CREATE = "auto.create.topics.enable";
     static final String CONTROLLER_LISTENERS = "controller.listener.names";
     static final String INTER_BROKER_LISTENER = "inter.broker.listener.name";
@@ -417,6 +418,14 @@ public final class BrokerKeys {
                 true,
                 null,
                 "Whether a client that names an unknown topic creates it.");
+        own(
+                keys,
+                WORKS,
+                DELETE_TOPICS,
+                BOOLEAN,
+                true,
+                null,
+                "Whether topics can be deleted. The controller's value counts, so set it on every broker.");
         own(
                 keys,
                 WORKS,

@@ -620,7 +620,7 @@ public final class Broker implements AutoCloseable {
                         controller,
                         new TokenChanges(controller, tokens, clock),
                         link,
-                        config.topics().autoCreate(),
+                        config.topics(),
                         offsetsTopicConfigs()),
                 forwarding,
                 new BoundConfigs(configs, Map.of("http.listener", http())),

@@ -420,6 +420,11 @@ final class MemoryCluster implements ClusterView, ClusterChanges, ConfigViews, A
     }
 
     @Override
+    public boolean topicsDeletable() {
+        return true;
+    }
+
+    @Override
     public CompletableFuture<List<TopicResult>> createTopics(
             List<NewTopic> topics, boolean validateOnly) {
         return CompletableFuture.completedFuture(

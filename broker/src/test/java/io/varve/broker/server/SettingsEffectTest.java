@@ -38,6 +38,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.TopicDeletionDisabledException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
@@ -70,6 +71,7 @@ class SettingsEffectTest {
                                         "listener.security.protocol.map",
                                         "IN:PLAINTEXT,OUT:PLAINTEXT,PLAINTEXT:PLAINTEXT"),
                                 Map.entry("num.partitions", "3"),
+                                Map.entry("delete.topic.enable", "false"),
                                 Map.entry("default.replication.factor", "2"),
                                 Map.entry("shards.per.broker", "3"),
                                 Map.entry("offsets.topic.num.partitions", "2"),
@@ -117,6 +119,15 @@ class SettingsEffectTest {
                 admin.describeTopics(List.of("t", "__consumer_offsets")).allTopicNames().get();
         assertThat(topics.get("t").partitions()).hasSize(3);
         assertThat(topics.get("__consumer_offsets").partitions()).hasSize(2);
+    }
+
+    @Test
+    void noTopicIsDeletedWhereThatIsSwitchedOff() throws Exception {
+        running.createTopic("kept", Map.of());
+
+        assertThatThrownBy(() -> admin.deleteTopics(List.of("kept")).all().get())
+                .hasCauseInstanceOf(TopicDeletionDisabledException.class);
+        assertThat(admin.listTopics().names().get()).contains("kept");
     }
 
     @Test
