@@ -9,6 +9,7 @@ import io.varve.cli.durability.Ended;
 import io.varve.cli.durability.Folders;
 import io.varve.cli.durability.Program;
 import io.varve.cli.faults.client.Ticks;
+import io.varve.manifest.PartitionId;
 import io.varve.objectstore.StorePrices;
 import io.varve.objectstore.s3.MinioCommand;
 import io.varve.objectstore.wire.Fault;
@@ -20,6 +21,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Matcher;
@@ -31,6 +33,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
@@ -58,6 +61,12 @@ class FarBucketIT {
 
     /// Journals behind the last segments when the cluster is lost: an hour has 720.
     private static final int JOURNALS = LONG ? 720 : 60;
+
+    /// Records of each partition that are in segments by then, and their size. In the long form,
+    /// `-Dfar.gigabytes` of them are in the bucket: 1 to 1000.
+    private static final int OLD_RECORDS = LONG ? 1_000 : 100;
+
+    private static final int OLD_VALUE_BYTES = 1_000 * Integer.getInteger("far.gigabytes", 1);
 
     private static final int GROUPS = 20;
     private static final int PATIENCE = Integer.getInteger("faults.patience", 1);
@@ -112,17 +121,19 @@ class FarBucketIT {
                 new ByteArraySerializer());
     }
 
+    private static void send(
+            KafkaProducer<byte[], byte[]> producer, TopicPartition partition, byte[] value) {
+        var _ =
+                producer.send(
+                        new ProducerRecord<>(
+                                partition.topic(), partition.partition(), null, value));
+    }
+
     /// One record into each partition.
     private static void write(
             KafkaProducer<byte[], byte[]> producer, List<TopicPartition> partitions) {
         for (TopicPartition partition : partitions) {
-            var _ =
-                    producer.send(
-                            new ProducerRecord<>(
-                                    partition.topic(),
-                                    partition.partition(),
-                                    null,
-                                    new byte[VALUE_BYTES]));
+            send(producer, partition, new byte[VALUE_BYTES]);
         }
         producer.flush();
     }
@@ -257,34 +268,38 @@ class FarBucketIT {
         try (MinioBucket bucket = farBucket(folder);
                 BrokerNode broker =
                         broker(folder, bucket).with("archive.interval.ms", "100").start()) {
+            Requests requests = new Requests();
             List<TopicPartition> partitions;
+            Uuid topicId;
             try (Admin admin = admin(broker);
                     KafkaProducer<byte[], byte[]> producer = producer(broker)) {
                 partitions = createTopic(admin);
-                while (bucket.count("journal/[0-9]+") < JOURNALS) {
+                topicId = admin.listTopics().namesToListings().get().get("far").topicId();
+                writeOldRecords(producer, partitions);
+                run(bucket, "archive", "flush", "--segments", "--bootstrap", broker.kafka());
+                bucket.answers().follow(requests::count);
+                while (requests.of("PUT journal") < JOURNALS) {
                     write(producer, partitions);
                     commit(admin, partitions);
                 }
             }
-            Ticks.pass(SECOND.multipliedBy(2)); // the last journals
-            long journals = bucket.count("journal/[0-9]+");
+            run(bucket, "archive", "flush", "--bootstrap", broker.kafka());
+            long journals = requests.of("PUT journal");
             broker.kill();
             Folders.deleteAll(broker.data());
+            long bytes =
+                    SharedSegments.ofLast(bucket, "far", new PartitionId(topicId, PARTITIONS - 1));
 
             long beganNs = System.nanoTime();
-            Ended restore =
-                    Program.run(
-                            folder,
-                            bucket.environment(),
-                            Duration.ofMinutes(5),
-                            "recover",
-                            "run",
-                            "--cluster",
-                            "--yes",
-                            "--force",
-                            "--bucket",
-                            bucket.url());
-            assertThat(restore.exitCode()).as("%s", restore.said()).isZero();
+            run(
+                    bucket,
+                    "recover",
+                    "run",
+                    "--cluster",
+                    "--yes",
+                    "--force",
+                    "--bucket",
+                    bucket.url());
             double planned = secondsSince(beganNs);
             broker.start();
             double started = secondsSince(beganNs);
@@ -296,11 +311,35 @@ class FarBucketIT {
             }
 
             System.out.printf(
-                    "restore from a far bucket: partitions=%d, groups=%d, journals=%d, prepared=%.1f s, started=%.1f s, firstRead=%.1f s, groupsKnown=%.1f s%n",
-                    PARTITIONS, groups, journals, planned, started, read, secondsSince(beganNs));
+                    "restore from a far bucket: gigabytes=%.2f, partitions=%d, groups=%d, journals=%d, prepared=%.1f s, started=%.1f s, firstRead=%.1f s, groupsKnown=%.1f s%n",
+                    bytes / 1e9,
+                    PARTITIONS,
+                    groups,
+                    journals,
+                    planned,
+                    started,
+                    read,
+                    secondsSince(beganNs));
             assertThat(groups).isEqualTo(GROUPS);
             assertThat(read).isLessThan(30.0 * PATIENCE);
         }
+    }
+
+    private void run(MinioBucket bucket, String... arguments) throws Exception {
+        Ended ended = Program.run(folder, bucket.environment(), Duration.ofMinutes(5), arguments);
+        assertThat(ended.exitCode()).as("%s", ended.said()).isZero();
+    }
+
+    /// Only those of the last partition have a value: see [SharedSegments].
+    private static void writeOldRecords(
+            KafkaProducer<byte[], byte[]> producer, List<TopicPartition> partitions) {
+        for (TopicPartition partition : partitions) {
+            byte[] value = new byte[partition.equals(partitions.getLast()) ? OLD_VALUE_BYTES : 0];
+            for (int i = 0; i < OLD_RECORDS; i++) {
+                send(producer, partition, value);
+            }
+        }
+        producer.flush();
     }
 
     private static double secondsSince(long beganNs) {
@@ -309,12 +348,14 @@ class FarBucketIT {
 
     /// Each group commits an offset of its own partition.
     private static void commit(Admin admin, List<TopicPartition> partitions) throws Exception {
+        List<Future<Void>> commits = new ArrayList<>();
         for (int group = 0; group < GROUPS; group++) {
-            admin.alterConsumerGroupOffsets(
-                            "group-" + group,
-                            Map.of(partitions.get(group), new OffsetAndMetadata(1)))
-                    .all()
-                    .get(30, TimeUnit.SECONDS);
+            Map<TopicPartition, OffsetAndMetadata> offset =
+                    Map.of(partitions.get(group), new OffsetAndMetadata(1));
+            commits.add(admin.alterConsumerGroupOffsets("group-" + group, offset).all());
+        }
+        for (Future<Void> commit : commits) {
+            commit.get(30L * PATIENCE, TimeUnit.SECONDS);
         }
     }
 

@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.cli.faults;
 
+import io.varve.cli.durability.Folders;
 import io.varve.cli.durability.Program;
 import io.varve.cli.faults.client.Ticks;
 import io.varve.cli.faults.net.Links;
 import io.varve.cli.faults.net.Peers;
 import io.varve.cli.faults.net.TcpProxy;
+import io.varve.objectstore.BucketSettings;
+import io.varve.objectstore.ObjectStore;
+import io.varve.objectstore.ObjectStores;
+import io.varve.objectstore.RequestListener;
+import io.varve.objectstore.StoreAccess;
 import io.varve.objectstore.wire.Wire;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,11 +32,14 @@ final class MinioBucket implements Bucket {
     private static final String PARTY = "bucket";
     private static final String BROKERS = "brokers";
     private static final Duration START_LIMIT = Duration.ofSeconds(30);
+    private static final String USER = "varve-test";
+    private static final String SECRET = "varve-test-secret";
     private static final Map<String, String> CREDENTIALS =
-            Map.of("AWS_ACCESS_KEY_ID", "varve-test", "AWS_SECRET_ACCESS_KEY", "varve-test-secret");
+            Map.of("AWS_ACCESS_KEY_ID", USER, "AWS_SECRET_ACCESS_KEY", SECRET);
 
     private final Process server;
     private final Path data;
+    private final int serverPort;
     private final Links links = new Links();
     private final BadAnswers answers = new BadAnswers();
     private final Wire wire;
@@ -39,6 +48,7 @@ final class MinioBucket implements Bucket {
     private MinioBucket(Process server, Path data, InetSocketAddress address) throws IOException {
         this.server = server;
         this.data = data;
+        this.serverPort = address.getPort();
         this.wire = new Wire(URI.create("http://127.0.0.1:" + address.getPort()));
         wire.follow(answers);
         Peers peers = new Peers();
@@ -67,9 +77,9 @@ final class MinioBucket implements Bucket {
                                 data.toString()),
                         Map.of(
                                 "MINIO_ROOT_USER",
-                                "varve-test",
+                                USER,
                                 "MINIO_ROOT_PASSWORD",
-                                "varve-test-secret",
+                                SECRET,
                                 "MINIO_BROWSER",
                                 "off",
                                 "MINIO_UPDATE",
@@ -102,11 +112,28 @@ final class MinioBucket implements Bucket {
 
     @Override
     public String url() {
-        return "s3://"
-                + BUCKET
-                + "?endpoint=http://127.0.0.1:"
-                + front.port()
-                + "&region=us-east-1";
+        return urlAt(front.port());
+    }
+
+    private static String urlAt(int port) {
+        return "s3://" + BUCKET + "?endpoint=http://127.0.0.1:" + port + "&region=us-east-1";
+    }
+
+    /// For the test itself: without delays and faults.
+    ObjectStore openDirectly() throws IOException {
+        BucketSettings login =
+                BucketSettings.of(Map.of("s3.access-key", USER, "s3.secret-key", SECRET));
+        return ObjectStores.open(urlAt(serverPort), StoreAccess.of(login, RequestListener.NONE));
+    }
+
+    /// Gives an object a second key, which takes no space: its files get hard links.
+    void link(String key, String otherKey) throws IOException {
+        Path from = data.resolve(BUCKET).resolve(key);
+        for (Path file : Folders.files(from, ".*")) {
+            Path link = data.resolve(BUCKET).resolve(otherKey).resolve(from.relativize(file));
+            Files.createDirectories(link.getParent());
+            Files.createLink(link, file);
+        }
     }
 
     @Override
