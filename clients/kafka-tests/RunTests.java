@@ -5,6 +5,7 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMetho
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectUniqueId;
 
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,9 +21,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.junit.platform.commons.support.HierarchyTraversalMode;
+import org.junit.platform.commons.support.ReflectionSupport;
 import org.junit.platform.engine.DiscoverySelector;
+import org.junit.platform.engine.FilterResult;
+import org.junit.platform.engine.TestDescriptor;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.PostDiscoveryFilter;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
@@ -31,15 +37,16 @@ import org.junit.platform.launcher.core.LauncherFactory;
 /// Runs test classes, or `CLASS#METHOD`. What fails runs once more: on a busy machine many of Kafka's
 /// tests miss their time limits. Prints each test that failed twice.
 ///
-///     RunTests REASONS TEST...
+///     RunTests REASONS LEFT-OUT TEST...
 ///
 /// REASONS has a line for each known failure: `PATTERN ## reason`, over `CLASS.TEST: MESSAGE`. Exits 1
-/// when there are others.
+/// when there are others. LEFT-OUT has such lines for tests that are not run.
 final class RunTests implements TestExecutionListener {
     private static final int SHOWN = 300;
     private static final int MINUTES_MAX = 4;
 
-    private final Map<Pattern, String> reasons = new LinkedHashMap<>();
+    private final Map<Pattern, String> reasons;
+    private final Map<Pattern, String> leftOut;
     private final Map<String, int[]> counts = new TreeMap<>();
     private final Map<String, String> failures = new LinkedHashMap<>();
     private final Map<String, Future<?>> limits = new ConcurrentHashMap<>();
@@ -47,21 +54,45 @@ final class RunTests implements TestExecutionListener {
             Executors.newSingleThreadScheduledExecutor(
                     task -> Thread.ofPlatform().daemon().unstarted(task));
 
-    private RunTests(Path file) throws IOException {
+    private RunTests(Path reasons, Path leftOut) throws IOException {
+        this.reasons = read(reasons);
+        this.leftOut = read(leftOut);
+    }
+
+    private static Map<Pattern, String> read(Path file) throws IOException {
+        Map<Pattern, String> reasons = new LinkedHashMap<>();
         for (String line : Files.readAllLines(file)) {
             if (line.contains(" ## ")) {
                 String[] parts = line.split(" ## ", 2);
                 reasons.put(Pattern.compile(parts[0]), parts[1]);
             }
         }
+        return reasons;
+    }
+
+    private static Optional<String> reasonFor(String line, Map<Pattern, String> reasons) {
+        return reasons.entrySet().stream()
+                .filter(each -> each.getKey().matcher(line).find())
+                .map(Map.Entry::getValue)
+                .findFirst();
+    }
+
+    private FilterResult filter(TestDescriptor test) {
+        if (!(test.getSource().orElse(null) instanceof MethodSource method)) {
+            return FilterResult.includedIf(true);
+        }
+        String name = method.getJavaClass().getSimpleName() + "." + method.getMethodName();
+        Optional<String> reason = reasonFor(name, leftOut);
+        reason.ifPresent(why -> System.out.println("not run " + name + ": " + why));
+        return FilterResult.includedIf(reason.isEmpty());
     }
 
     public static void main(String[] arguments) throws Exception {
-        RunTests tests = new RunTests(Path.of(arguments[0]));
+        RunTests tests = new RunTests(Path.of(arguments[0]), Path.of(arguments[1]));
         tests.run(
                 Arrays.stream(arguments)
-                        .skip(1)
-                        .map(name -> name.contains("#") ? selectMethod(name) : selectClass(name))
+                        .skip(2)
+                        .flatMap(name -> select(name).stream())
                         .toList());
         List<String> again = new ArrayList<>(tests.failures.keySet());
         if (!again.isEmpty()) {
@@ -72,11 +103,30 @@ final class RunTests implements TestExecutionListener {
         System.exit(tests.report() ? 0 : 1);
     }
 
+    /// A class, or its methods of one name, whatever arguments they take.
+    private static List<? extends DiscoverySelector> select(String name) {
+        String[] parts = name.split("#", 2);
+        if (parts.length == 1) {
+            return List.of(selectClass(name));
+        }
+        Class<?> type = selectClass(parts[0]).getJavaClass();
+        List<Method> methods =
+                ReflectionSupport.findMethods(
+                        type,
+                        method -> method.getName().equals(parts[1]),
+                        HierarchyTraversalMode.TOP_DOWN);
+        if (methods.isEmpty()) {
+            throw new IllegalArgumentException("no such test: " + name);
+        }
+        return methods.stream().map(method -> selectMethod(type, method)).toList();
+    }
+
     private void run(List<? extends DiscoverySelector> tests) {
         LauncherFactory.create()
                 .execute(
                         LauncherDiscoveryRequestBuilder.request()
                                 .selectors(tests)
+                                .filters((PostDiscoveryFilter) this::filter)
                                 .configurationParameter(
                                         "junit.jupiter.extensions.autodetection.enabled", "true")
                                 .configurationParameter(
@@ -114,11 +164,7 @@ final class RunTests implements TestExecutionListener {
         }
         Throwable error = result.getThrowable().orElseThrow();
         String line = name[0] + "." + name[1] + ": " + message(error);
-        Optional<String> reason =
-                reasons.entrySet().stream()
-                        .filter(each -> each.getKey().matcher(line).find())
-                        .map(Map.Entry::getValue)
-                        .findFirst();
+        Optional<String> reason = reasonFor(line, reasons);
         if (reason.isPresent()) {
             count[1]++;
             System.out.println("known   " + name[0] + "." + name[1] + ": " + reason.get());
