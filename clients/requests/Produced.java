@@ -105,6 +105,8 @@ final class Produced {
         if (!isDone) {
             return;
         }
+        // Not behind a batch that leaves out its transaction: see `differences`.
+        boolean hasId = request.get("transactional_id") != null;
         Map<String, String> names = new HashMap<>();
         seen.topics.forEach((name, id) -> names.put(id.toString(), name));
         for (Object each : request.getArray("topic_data")) {
@@ -118,7 +120,7 @@ final class Produced {
                 if (partition.get("records") instanceof MemoryRecords records) {
                     records.batches()
                             .forEach(batch -> {
-                                if (batch.hasProducerId()) {
+                                if (batch.hasProducerId() && (batch.isTransactional() || !hasId)) {
                                     seen.sequences.put(
                                             Requests.sequence(
                                                     batch.producerId(),
