@@ -9,6 +9,10 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -17,11 +21,11 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/// Kafka's Java clients, of any version: codecs, a group that commits and goes on, seek by time, and
-/// a transaction that takes offsets along, beside one that is aborted.
+/// Kafka's Java clients, of any version: the checks of clients/README.md.
 ///
 ///     Check BOOTSTRAP [CLIENT.PROPERTIES]
 final class Check {
@@ -39,6 +43,14 @@ final class Check {
         check.client.put("bootstrap.servers", arguments[0]);
         for (String codec : List.of("none", "gzip", "snappy", "lz4", "zstd")) {
             check.run("java-" + codec + "-" + System.nanoTime(), codec);
+        }
+        String topic = "java-" + System.nanoTime();
+        try (Admin admin = Admin.create(check.client)) {
+            create(admin, topic);
+            alter(admin, topic);
+            check.rebalance(topic);
+            admin.deleteTopics(List.of(topic)).all().get();
+            check(!admin.listTopics().names().get().contains(topic), "the deleted topic is listed");
         }
     }
 
@@ -59,9 +71,7 @@ final class Check {
         TopicPartition partition = new TopicPartition(topic, 0);
         String group = "group-" + topic;
         try (Admin admin = Admin.create(client)) {
-            admin.createTopics(List.of(new NewTopic(topic, Optional.of(1), Optional.empty())))
-                    .all()
-                    .get();
+            create(admin, topic);
             write(topic, codec);
             read(topic, group, 0, COUNT / 2);
             read(topic, group, COUNT / 2, COUNT);
@@ -73,6 +83,46 @@ final class Check {
             check(committed.offset() == COUNT, "committed " + committed);
         }
         move(partition, group);
+    }
+
+    private static void create(Admin admin, String topic) throws Exception {
+        admin.createTopics(List.of(new NewTopic(topic, Optional.of(1), Optional.empty())))
+                .all()
+                .get();
+    }
+
+    private static void alter(Admin admin, String topic) throws Exception {
+        admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(2))).all().get();
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        ConfigEntry entry = new ConfigEntry("max.message.bytes", "900000");
+        AlterConfigOp set = new AlterConfigOp(entry, AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(resource, List.of(set))).all().get();
+        Config config = admin.describeConfigs(List.of(resource)).all().get().get(resource);
+        check(config.get(entry.name()).value().equals(entry.value()), "config " + config);
+    }
+
+    private void rebalance(String topic) {
+        Map<String, ?> member = Map.of("group.id", "group-" + topic, "heartbeat.interval.ms", 200);
+        try (KafkaConsumer<String, String> first = consumer(member)) {
+            first.subscribe(List.of(topic));
+            awaitShared(List.of(first));
+            try (KafkaConsumer<String, String> second = consumer(member)) {
+                second.subscribe(List.of(topic));
+                awaitShared(List.of(first, second));
+            }
+            awaitShared(List.of(first));
+        }
+    }
+
+    /// Polls until each member has its part of two partitions.
+    private static void awaitShared(List<KafkaConsumer<String, String>> members) {
+        while (members.stream().anyMatch(each -> each.assignment().size() != 2 / members.size())) {
+            members.forEach(each -> each.poll(Duration.ofMillis(50)));
+        }
+        check(
+                members.stream().flatMap(each -> each.assignment().stream()).distinct().count()
+                        == 2,
+                "two members have the same partition");
     }
 
     private void write(String topic, String codec) throws Exception {
@@ -135,6 +185,7 @@ final class Check {
             producer.initTransactions();
             producer.beginTransaction();
             producer.send(new ProducerRecord<>(partition.topic(), "aborted"));
+            producer.flush();
             producer.abortTransaction();
             producer.beginTransaction();
             producer.send(new ProducerRecord<>(partition.topic(), "committed"));

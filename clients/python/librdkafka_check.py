@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""librdkafka by confluent-kafka: codecs, acks, both kinds of group, admin, offsets by time."""
-from confluent_kafka import Consumer, OFFSET_BEGINNING, Producer, TopicPartition
+"""librdkafka by confluent-kafka: the checks of clients/README.md, with all acks and both kinds of group."""
+from confluent_kafka import Consumer, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, ConfigResource, NewPartitions, NewTopic, OffsetSpec
 
-from records import BOOTSTRAP, RDKAFKA, check, topic, written
+from records import BOOTSTRAP, RDKAFKA, check, is_shared, patience, time_of, topic, written
 
 admin = AdminClient({**RDKAFKA, "bootstrap.servers": BOOTSTRAP})
 
@@ -19,16 +19,38 @@ def produce(name, codec, acks):
         **RDKAFKA, "bootstrap.servers": BOOTSTRAP, "compression.type": codec, "acks": acks,
         "enable.idempotence": acks == "all", "linger.ms": 5})
     for key, value in written(codec).items():
-        producer.produce(name, value, key, on_delivery=lambda error, _: error and errors.append(error))
+        producer.produce(name, value, key, timestamp=time_of(key), on_delivery=lambda error, _: error and errors.append(error))
         producer.poll(0)
     check(producer.flush(30) == 0 and not errors, codec, acks, "not delivered", errors[:1])
 
 
-def consume(name, group, protocol, expected, count=None):
+def member(name, group, protocol):
     consumer = Consumer({
         **RDKAFKA, "bootstrap.servers": BOOTSTRAP, "group.id": group, "group.protocol": protocol,
         "auto.offset.reset": "earliest", "enable.auto.commit": False})
     consumer.subscribe([name])
+    return consumer
+
+
+def rebalance(name, protocol):
+    def shared_by(*members):
+        for _ in patience(protocol, "partitions shared by", len(members)):
+            if is_shared([each.assignment() for each in members]):
+                return
+            for each in members:
+                each.poll(0.1)
+
+    first = member(name, f"{protocol}-{name}", protocol)
+    shared_by(first)
+    second = member(name, f"{protocol}-{name}", protocol)
+    shared_by(first, second)
+    second.close()
+    shared_by(first)
+    first.close()
+
+
+def consume(name, group, protocol, expected):
+    consumer = member(name, group, protocol)
     found = {}
     while len(found) < len(expected):
         message = consumer.poll(30)
@@ -45,6 +67,8 @@ for codec in ("none", "gzip", "snappy", "lz4", "zstd"):
         name = created(topic("rdkafka"))
         produce(name, codec, acks)
         consume(name, f"group-{name}", "classic", written(codec))
+    [at] = admin.list_offsets({TopicPartition(name, 0): OffsetSpec.for_timestamp(time_of(100))}).values()
+    check(at.result(30).offset == 100, codec, "offset by time", at.result().offset)
 
 name = created(topic("rdkafka"), 2, **{"max.message.bytes": "900000"})
 produce(name, "zstd", "all")
@@ -53,6 +77,7 @@ for protocol in ("classic", "consumer"):
     committed = Consumer({**RDKAFKA, "bootstrap.servers": BOOTSTRAP, "group.id": f"{protocol}-{name}"}).committed(
         [TopicPartition(name, 0), TopicPartition(name, 1)], 30)
     check(sum(p.offset for p in committed) == len(written("zstd")), protocol, "committed", committed)
+    rebalance(name, protocol)
 
 resource = ConfigResource(ConfigResource.Type.TOPIC, name)
 configs = admin.describe_configs([resource])[resource].result(30)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// kafka-go: codecs, a group that commits and goes on, seek by time, its admin calls.
+// kafka-go: the checks of clients/README.md. Its writer has no transactions.
 package main
 
 import (
@@ -36,27 +36,37 @@ func main() {
 		transport.SASL, transport.TLS = login, &tls.Config{}
 		dialer.SASLMechanism, dialer.TLS = login, &tls.Config{}
 	}
+	client := &kafka.Client{Addr: kafka.TCP(os.Args[1]), Transport: transport}
 	for _, codec := range []kafka.Compression{0, kafka.Gzip, kafka.Snappy, kafka.Lz4, kafka.Zstd} {
-		run(ctx, codec, transport, dialer)
+		run(ctx, codec, client, dialer)
 	}
+	topic := createTopic(ctx, client)
+	alter(ctx, client, topic)
+	rebalance(ctx, dialer, topic)
+	deleted, err := client.DeleteTopics(ctx, &kafka.DeleteTopicsRequest{Topics: []string{topic}})
+	must(err, "delete topic")
+	must(deleted.Errors[topic], "delete topic")
 }
 
-func run(ctx context.Context, codec kafka.Compression, transport *kafka.Transport, dialer *kafka.Dialer) {
-	broker := os.Args[1]
+func createTopic(ctx context.Context, client *kafka.Client) string {
 	topic := fmt.Sprintf("kafka-go-%d", rand.Int63())
-	client := &kafka.Client{Addr: kafka.TCP(broker), Transport: transport}
 	created, err := client.CreateTopics(ctx, &kafka.CreateTopicsRequest{
 		Topics: []kafka.TopicConfig{{Topic: topic, NumPartitions: 1, ReplicationFactor: -1}}})
 	must(err, "create topic")
 	must(created.Errors[topic], "create topic")
+	return topic
+}
 
+func run(ctx context.Context, codec kafka.Compression, client *kafka.Client, dialer *kafka.Dialer) {
+	broker := os.Args[1]
+	topic := createTopic(ctx, client)
 	start := time.Now().Add(-time.Hour).Truncate(time.Millisecond)
 	var messages []kafka.Message
 	for i := 0; i < count; i++ {
 		messages = append(messages, kafka.Message{Key: []byte(fmt.Sprint(i)), Value: []byte(fmt.Sprintf("value %d", i)),
 			Time: start.Add(time.Duration(i) * time.Second)})
 	}
-	writer := &kafka.Writer{Addr: kafka.TCP(broker), Topic: topic, Transport: transport, Compression: codec,
+	writer := &kafka.Writer{Addr: kafka.TCP(broker), Topic: topic, Transport: client.Transport, Compression: codec,
 		RequiredAcks: kafka.RequireAll, BatchSize: 50}
 	must(writer.WriteMessages(ctx, messages...), "produce")
 	must(writer.Close(), "close")
@@ -85,9 +95,55 @@ func run(ctx context.Context, codec kafka.Compression, transport *kafka.Transpor
 	at, err := client.ListOffsets(ctx, &kafka.ListOffsetsRequest{Topics: map[string][]kafka.OffsetRequest{
 		topic: {kafka.TimeOffsetOf(0, start.Add(100*time.Second))}}})
 	must(err, "offset by time")
-	for offset := range at.Topics[topic][0].Offsets {
-		if offset != 100 {
-			log.Fatalf("kafka-go: offset by time: %d", offset)
+	if _, found := at.Topics[topic][0].Offsets[100]; !found {
+		log.Fatalf("kafka-go: offset by time: %v", at.Topics[topic])
+	}
+}
+
+func alter(ctx context.Context, client *kafka.Client, topic string) {
+	added, err := client.CreatePartitions(ctx, &kafka.CreatePartitionsRequest{Topics: []kafka.TopicPartitionsConfig{{Name: topic, Count: 2}}})
+	must(err, "add a partition")
+	must(added.Errors[topic], "add a partition")
+	_, err = client.AlterConfigs(ctx, &kafka.AlterConfigsRequest{Resources: []kafka.AlterConfigRequestResource{{
+		ResourceType: kafka.ResourceTypeTopic, ResourceName: topic,
+		Configs: []kafka.AlterConfigRequestConfig{{Name: "max.message.bytes", Value: "900000"}}}}})
+	must(err, "alter config")
+	described, err := client.DescribeConfigs(ctx, &kafka.DescribeConfigsRequest{Resources: []kafka.DescribeConfigRequestResource{{
+		ResourceType: kafka.ResourceTypeTopic, ResourceName: topic, ConfigNames: []string{"max.message.bytes"}}}})
+	must(err, "describe config")
+	if value := described.Resources[0].ConfigEntries[0].ConfigValue; value != "900000" {
+		log.Fatalf("kafka-go: config: %s", value)
+	}
+}
+
+func rebalance(ctx context.Context, dialer *kafka.Dialer, topic string) {
+	join := func() *kafka.ConsumerGroup {
+		member, err := kafka.NewConsumerGroup(kafka.ConsumerGroupConfig{ID: "group-" + topic, Brokers: []string{os.Args[1]},
+			Dialer: dialer, Topics: []string{topic}, HeartbeatInterval: 200 * time.Millisecond})
+		must(err, "join")
+		return member
+	}
+	sharedBy := func(members ...*kafka.ConsumerGroup) {
+		var all []int
+		for _, member := range members {
+			generation, err := member.Next(ctx)
+			must(err, "rebalance")
+			if owned := generation.Assignments[topic]; len(owned) != 2/len(members) {
+				log.Fatalf("kafka-go: one of %d members has %v", len(members), owned)
+			}
+			for _, partition := range generation.Assignments[topic] {
+				all = append(all, partition.ID)
+			}
+		}
+		if all[0] == all[1] {
+			log.Fatal("kafka-go: two members have the same partition")
 		}
 	}
+	first := join()
+	sharedBy(first)
+	second := join()
+	sharedBy(first, second)
+	must(second.Close(), "leave")
+	sharedBy(first)
+	must(first.Close(), "leave")
 }

@@ -3,7 +3,7 @@ module varve.io/clients/sarama
 go 1.26.8
 
 require (
-	github.com/IBM/sarama v1.45.2
+	github.com/IBM/sarama v1.45.0
 	github.com/xdg-go/scram v1.4.1
 )
 
