@@ -293,7 +293,7 @@ final class BrokerAdmin implements AdminView {
         for (ShardRuntime shard : led) {
             List<PartitionView> wanted = wanted(shard, topic);
             if (segments) {
-                archive(shard, wanted, deadlineNs);
+                archive(shard, wanted);
             }
             for (PartitionView view : wanted) {
                 long end = ends.getOrDefault(view.id(), view.archivedEnd());
@@ -346,31 +346,37 @@ final class BrokerAdmin implements AdminView {
                                         + shard.shard().id()));
     }
 
-    private static void archive(ShardRuntime shard, List<PartitionView> views, long deadlineNs)
+    /// Waits as long as segments keep coming: a thousand of them take minutes in a far bucket.
+    private static void archive(ShardRuntime shard, List<PartitionView> views)
             throws UnavailableException, InterruptedException {
         Map<PartitionView, Long> targets = new HashMap<>();
         views.forEach(view -> targets.put(view, view.lastStableOffset()));
         Running running = running(shard);
         running.archiver().archiveNow(views.stream().map(PartitionView::id).toList());
-        // Another leader was not asked, and takes its time.
-        boolean done =
-                AppliedWait.until(
-                        shard.shard(),
-                        () -> reached(targets) || !running.source().isLeader(),
-                        Duration.ofNanos(deadlineNs - System.nanoTime()));
-        if (!reached(targets)) {
-            throw new UnavailableException(
-                    (done
-                                    ? "leadership moved while segments were written: shard="
-                                    : "segments were not written in time: shard=")
-                            + shard.shard().id());
+        long left = offsetsLeft(targets);
+        while (left > 0) {
+            long before = left;
+            // Another leader was not asked, and takes its time.
+            boolean inTime =
+                    AppliedWait.until(
+                            shard.shard(),
+                            () -> offsetsLeft(targets) < before || !running.source().isLeader(),
+                            FLUSH_TIMEOUT);
+            left = offsetsLeft(targets);
+            if (left >= before) {
+                throw new UnavailableException(
+                        (inTime
+                                        ? "leadership moved while segments were written: shard="
+                                        : "segments were not written in time: shard=")
+                                + shard.shard().id());
+            }
         }
     }
 
-    private static boolean reached(Map<PartitionView, Long> archivedEnds) {
+    private static long offsetsLeft(Map<PartitionView, Long> archivedEnds) {
         return archivedEnds.entrySet().stream()
-                .allMatch(target ->
-                        target.getKey().archivedEnd() >= target.getValue()
-                                || target.getKey().closed());
+                .filter(target -> !target.getKey().closed())
+                .mapToLong(target -> Math.max(0, target.getValue() - target.getKey().archivedEnd()))
+                .sum();
     }
 }
