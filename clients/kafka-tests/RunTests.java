@@ -9,12 +9,10 @@ import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -34,10 +32,10 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/// Runs test classes, or `CLASS#METHOD`. What fails runs once more: on a busy machine many of Kafka's
+/// Runs a test class, or `CLASS#METHOD`. What fails runs once more: on a busy machine many of Kafka's
 /// tests miss their time limits. Prints each test that failed twice.
 ///
-///     RunTests REASONS LEFT-OUT TEST...
+///     RunTests REASONS LEFT-OUT TEST
 ///
 /// REASONS has a line for each known failure: `PATTERN ## reason`, over `CLASS.TEST: MESSAGE`. Exits 1
 /// when there are others. LEFT-OUT has such lines for tests that are not run.
@@ -47,12 +45,13 @@ final class RunTests implements TestExecutionListener {
 
     private final Map<Pattern, String> reasons;
     private final Map<Pattern, String> leftOut;
-    private final Map<String, int[]> counts = new TreeMap<>();
     private final Map<String, String> failures = new LinkedHashMap<>();
     private final Map<String, Future<?>> limits = new ConcurrentHashMap<>();
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(
                     task -> Thread.ofPlatform().daemon().unstarted(task));
+    private int passed;
+    private int known;
 
     private RunTests(Path reasons, Path leftOut) throws IOException {
         this.reasons = read(reasons);
@@ -89,18 +88,14 @@ final class RunTests implements TestExecutionListener {
 
     public static void main(String[] arguments) throws Exception {
         RunTests tests = new RunTests(Path.of(arguments[0]), Path.of(arguments[1]));
-        tests.run(
-                Arrays.stream(arguments)
-                        .skip(2)
-                        .flatMap(name -> select(name).stream())
-                        .toList());
+        tests.run(select(arguments[2]));
         List<String> again = new ArrayList<>(tests.failures.keySet());
         if (!again.isEmpty()) {
             System.out.println("again: " + again.size());
             tests.failures.clear();
             tests.run(again.stream().map(id -> selectUniqueId(id)).toList());
         }
-        System.exit(tests.report() ? 0 : 1);
+        System.exit(tests.report(arguments[2]) ? 0 : 1);
     }
 
     /// A class, or its methods of one name, whatever arguments they take.
@@ -157,16 +152,15 @@ final class RunTests implements TestExecutionListener {
             return;
         }
         String[] name = name(test);
-        int[] count = counts.computeIfAbsent(name[0], _ -> new int[2]);
         if (!isFailed) {
-            count[0]++;
+            passed++;
             return;
         }
         Throwable error = result.getThrowable().orElseThrow();
         String line = name[0] + "." + name[1] + ": " + message(error);
         Optional<String> reason = reasonFor(line, reasons);
         if (reason.isPresent()) {
-            count[1]++;
+            known++;
             System.out.println("known   " + name[0] + "." + name[1] + ": " + reason.get());
         } else {
             failures.put(test.getUniqueId(), line);
@@ -201,19 +195,10 @@ final class RunTests implements TestExecutionListener {
         return line.substring(0, Math.min(SHOWN, line.length()));
     }
 
-    private boolean report() {
+    private boolean report(String test) {
         failures.values().forEach(line -> System.out.println("FAILED  " + line));
-        int passed = 0;
-        int known = 0;
-        for (Map.Entry<String, int[]> each : counts.entrySet()) {
-            System.out.printf(
-                    "%-50s passed=%d known=%d%n",
-                    each.getKey(), each.getValue()[0], each.getValue()[1]);
-            passed += each.getValue()[0];
-            known += each.getValue()[1];
-        }
         System.out.printf(
-                "%-50s passed=%d known=%d failed=%d%n", "all", passed, known, failures.size());
+                "%s passed=%d known=%d failed=%d%n", test, passed, known, failures.size());
         return failures.isEmpty();
     }
 }
