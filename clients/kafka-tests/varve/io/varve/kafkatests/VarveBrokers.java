@@ -102,7 +102,7 @@ final class VarveBrokers {
             return;
         }
         all.getFirst().start();
-        try (ExecutorService starters = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (ExecutorService starters = Executors.newCachedThreadPool()) {
             List<Future<?>> starting = new ArrayList<>();
             all.forEach(each -> starting.add(starters.submit(each::start)));
             for (Future<?> each : starting) {

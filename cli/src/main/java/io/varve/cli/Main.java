@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.cli;
 
+import io.varve.broker.server.SpareCarriers;
 import io.varve.cli.logging.ProcessLogging;
 import io.varve.cli.shell.CommandFailure;
 import io.varve.cli.shell.ExitCode;
@@ -25,6 +26,7 @@ public final class Main {
     public static void main(String[] arguments) {
         // Libraries write numbers and names in the default locale too; machines read them.
         Locale.setDefault(Locale.ROOT);
+        SpareCarriers.watch();
         System.exit(run(Printer.standardOutput(), Printer.standardError(), arguments));
     }
 

@@ -191,6 +191,7 @@ public final class Broker implements AutoCloseable {
     static Broker start(
             BrokerConfig config, String version, BrokerExit exit, Surroundings surroundings)
             throws BrokerStartException {
+        SpareCarriers.watch();
         Deque<AutoCloseable> opened = new ArrayDeque<>();
         try {
             return new Broker(config, version, exit, surroundings, opened);

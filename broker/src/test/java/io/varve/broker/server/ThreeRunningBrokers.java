@@ -57,7 +57,8 @@ final class ThreeRunningBrokers implements AutoCloseable {
             seeds.add(id + "@127.0.0.1:" + ports.get(id - 1));
         }
         List<RunningBroker> started = new ArrayList<>();
-        try (ExecutorService starters = Executors.newVirtualThreadPerTaskExecutor()) {
+        // On platform threads, as a broker starts: see decision 0035.
+        try (ExecutorService starters = Executors.newCachedThreadPool()) {
             List<Future<RunningBroker>> starting = new ArrayList<>();
             for (int id = 1; id <= BROKERS; id++) {
                 Map<String, String> all = new HashMap<>();
