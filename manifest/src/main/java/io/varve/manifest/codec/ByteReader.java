@@ -3,7 +3,6 @@ package io.varve.manifest.codec;
 
 import io.varve.manifest.CorruptObjectException;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -14,6 +13,9 @@ import java.util.function.Supplier;
 /// the object; no length or count is believed before it was compared with the bytes that are left.
 /// Owner: the caller's thread.
 public final class ByteReader {
+    /// What `String` makes of bytes that are not UTF-8.
+    private static final char REPLACEMENT = 0xFFFD;
+
     private final ByteBuffer buffer;
     private final String object;
 
@@ -64,13 +66,13 @@ public final class ByteReader {
     }
 
     public String text() {
-        int length = i32();
-        need(length);
-        ByteBuffer utf8 = buffer.slice(buffer.position(), length);
-        buffer.position(buffer.position() + length);
+        byte[] utf8 = bytes();
+        String text = new String(utf8, StandardCharsets.UTF_8);
+        if (text.indexOf(REPLACEMENT) < 0) {
+            return text; // much quicker than a decoder, and an index has thousands of names
+        }
         try {
-            CharBuffer chars = StandardCharsets.UTF_8.newDecoder().decode(utf8);
-            return chars.toString();
+            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(utf8)).toString();
         } catch (CharacterCodingException e) {
             throw new CorruptObjectException("text is not utf-8: object=" + object, e);
         }
@@ -90,11 +92,16 @@ public final class ByteReader {
     public <T> List<T> list(int elementBytesMin, Supplier<T> each) {
         int count = i32();
         need((long) count * elementBytesMin);
+        if (count <= 1) {
+            return count == 0
+                    ? List.of()
+                    : List.of(each.get()); // the usual case: no copy is made later
+        }
         List<T> values = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             values.add(each.get());
         }
-        return values;
+        return List.copyOf(values);
     }
 
     /// Everything must have been read.
