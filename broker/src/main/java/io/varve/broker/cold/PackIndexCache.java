@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.cold;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.pack.PackIndex;
 import io.varve.manifest.pack.PackReader;
@@ -10,34 +8,38 @@ import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.pack.PackTails;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import java.util.LinkedHashMap;
 import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
 
 /// Indexes of packs, in memory, bounded by their estimated bytes. Small objects come by way of the
-/// chunk cache, because they are fetched whole. Thread-safe.
+/// chunk cache, because they are fetched whole.
+///
+/// The least recently used goes first. Readers of many partitions pass through the same journals; a
+/// policy that prefers what was asked for often would keep those behind them, and each reader would
+/// decode each new index for itself. Thread-safe.
 final class PackIndexCache {
     private static final int INDEX_BYTES = 300;
     private static final int SECTION_BYTES = 400;
     private static final int POINT_BYTES = 40;
     private static final int CRC_BYTES = 20;
-    private static final int PRODUCER_BYTES = 400;
     private static final int ABORTED_BYTES = 48;
 
     private final ObjectStore store;
     private final ChunkCache chunks;
-    private final Cache<String, PackIndex> indexes;
+    private final long bytesMax;
     private final Loads<String, PackIndex> loads = new Loads<>();
     private final PackTails journals;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final LinkedHashMap<String, PackIndex> byUse =
+            new LinkedHashMap<>(16, 0.75f, true); // guarded by lock
+    private long bytes; // guarded by lock
 
     PackIndexCache(ObjectStore store, ChunkCache chunks, long bytesMax) {
         this.store = store;
         this.chunks = chunks;
         this.journals = new PackTails(store);
-        this.indexes =
-                Caffeine.newBuilder()
-                        .maximumWeight(bytesMax)
-                        .weigher((String _, PackIndex index) -> estimatedBytes(index))
-                        .executor(Runnable::run)
-                        .build();
+        this.bytesMax = bytesMax;
     }
 
     static int estimatedBytes(PackIndex index) {
@@ -47,28 +49,47 @@ final class PackIndexCache {
                     SECTION_BYTES
                             + (long) POINT_BYTES * section.sparseIndex().size()
                             + (long) CRC_BYTES * section.chunkCount()
-                            + (long) PRODUCER_BYTES * section.producers().size()
                             + (long) ABORTED_BYTES * section.aborted().size();
         }
         return (int) Math.min(Integer.MAX_VALUE, bytes);
     }
 
     Optional<PackIndex> cached(PackRef pack) {
-        return Optional.ofNullable(indexes.getIfPresent(pack.key()));
+        lock.lock();
+        try {
+            return Optional.ofNullable(byUse.get(pack.key()));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// The newest stays, whatever its size.
+    private void keep(String key, PackIndex index) {
+        lock.lock();
+        try {
+            if (byUse.putIfAbsent(key, index) == null) {
+                bytes += estimatedBytes(index);
+            }
+            while (bytes > bytesMax && byUse.size() > 1) {
+                bytes -= estimatedBytes(byUse.pollFirstEntry().getValue());
+            }
+        } finally {
+            lock.unlock();
+        }
     }
 
     /// Blocks.
     ///
     /// @throws CorruptObjectException the object is damaged, or another one than was named
     PackIndex load(PackRef pack) throws ObjectStoreException {
-        PackIndex here = indexes.getIfPresent(pack.key());
-        return here != null ? here : loads.get(pack.key(), () -> read(pack));
+        Optional<PackIndex> here = cached(pack);
+        return here.isPresent() ? here.get() : loads.get(pack.key(), () -> read(pack));
     }
 
     private PackIndex read(PackRef pack) throws ObjectStoreException {
-        PackIndex arrived = indexes.getIfPresent(pack.key()); // before it was our turn
-        if (arrived != null) {
-            return arrived;
+        Optional<PackIndex> arrived = cached(pack); // before it was our turn
+        if (arrived.isPresent()) {
+            return arrived.get();
         }
         PackIndex index = pack.isSmall() ? readSmall(pack) : readTail(pack);
         boolean otherCrc = pack.indexCrc() != null && pack.indexCrc() != index.indexCrc();
@@ -83,8 +104,9 @@ final class PackIndexCache {
                             + ", indexCrc="
                             + Integer.toHexString(index.indexCrc()));
         }
-        indexes.put(pack.key(), index);
-        return index;
+        PackIndex kept = index.withSections(section -> section.forReading(section));
+        keep(pack.key(), kept);
+        return kept;
     }
 
     private PackIndex readTail(PackRef pack) throws ObjectStoreException {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /// What a pack says of itself: its facts and its sections, at most one per partition. Immutable.
 ///
@@ -18,7 +19,7 @@ public record PackIndex(
         PackFacts facts, List<PackSection> sections, int indexCrc, long objectBytes) {
     public PackIndex {
         sections = List.copyOf(sections);
-        Set<PartitionId> seen = new HashSet<>();
+        Set<PartitionId> seen = HashSet.newHashSet(sections.size());
         for (PackSection section : sections) {
             if (!seen.add(section.partition())) {
                 throw new IllegalArgumentException(
@@ -43,6 +44,11 @@ public record PackIndex(
         return section(partition)
                 .orElseThrow(() ->
                         new CorruptObjectException("segment without its partition: object=" + key));
+    }
+
+    /// The same with each section replaced.
+    public PackIndex withSections(UnaryOperator<PackSection> replace) {
+        return new PackIndex(facts, sections.stream().map(replace).toList(), indexCrc, objectBytes);
     }
 
     /// All sections by partition.
