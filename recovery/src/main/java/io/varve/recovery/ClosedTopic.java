@@ -58,7 +58,7 @@ final class ClosedTopic {
                 for (PackSection section : journal.index().sections()) {
                     if (section.partition().topicId().equals(id)) {
                         sections.computeIfAbsent(section.partition(), any -> new ArrayList<>())
-                                .add(new JournalPart(journal.ref().key(), section));
+                                .add(journal.part(section));
                     }
                 }
             }

@@ -2,8 +2,15 @@
 package io.varve.recovery;
 
 import io.varve.manifest.pack.PackSection;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /// Records of one partition that a journal holds. Immutable.
 ///
 /// @param key the journal's whole key
-public record JournalPart(String key, PackSection section) {}
+/// @param fetched the section's bytes, unchecked, if they came with the index
+public record JournalPart(String key, PackSection section, @Nullable ByteBuffer fetched) {
+    public JournalPart(String key, PackSection section) {
+        this(key, section, null);
+    }
+}

@@ -151,9 +151,17 @@ final class PartitionsContent {
 
     /// Sections of one journal, as few requests as their distances allow.
     private List<Read> fetch(List<Wanted> ofJournal) throws ObjectStoreException {
-        List<Wanted> sorted =
-                ofJournal.stream().sorted(Comparator.comparingLong(Wanted::start)).toList();
         List<Read> reads = new ArrayList<>();
+        List<Wanted> sorted = new ArrayList<>();
+        for (Wanted wanted : ofJournal) {
+            ByteBuffer fetched = wanted.part().fetched();
+            if (fetched == null) {
+                sorted.add(wanted);
+            } else {
+                reads.add(new Read(wanted, fetched.duplicate(), null));
+            }
+        }
+        sorted.sort(Comparator.comparingLong(Wanted::start));
         int from = 0;
         for (int to = 1; to <= sorted.size(); to++) {
             boolean apart =

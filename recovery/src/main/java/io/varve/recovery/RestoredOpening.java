@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.recovery;
 
+import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.pack.PackWriter;
 import io.varve.manifest.pack.SectionBuilder;
 import io.varve.manifest.state.EpochStart;
@@ -65,7 +66,7 @@ public record RestoredOpening(
                 throw new UncheckedIOException(e); // nothing here does I/O
             }
         }
-        long gap = plan.topicName().startsWith("__") ? 0 : offsetGap;
+        long gap = PackSection.isInternal(plan.topicName()) ? 0 : offsetGap;
         return new RestoredOpening(
                 state,
                 withGap(ledger.snapshot(), gap, plan.firstEpoch()),

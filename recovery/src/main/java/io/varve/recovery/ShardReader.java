@@ -41,6 +41,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// Rebuilds the state of one shard from its newest usable checkpoint and the indexes of all
@@ -53,6 +54,9 @@ final class ShardReader {
     /// Whole indexes in memory.
     private static final int JOURNALS_AT_ONCE = 128;
 
+    /// Of the sections that come with the indexes; those behind it are fetched again.
+    private static final long FETCHED_BYTES_MAX = 32 << 20;
+
     private final ObjectStore store;
     private final String clusterId;
     private final ShardSurvey survey;
@@ -63,6 +67,7 @@ final class ShardReader {
     private final List<JournalRef> refs = new ArrayList<>();
     private final List<Journal> journals = new ArrayList<>();
     private final Map<PartitionId, PackSection> firstSections = new ConcurrentHashMap<>();
+    private final AtomicLong fetchedBytes = new AtomicLong();
     private List<DoomedObject> doomed = List.of();
     private @Nullable MetadataFold metadata;
     private ShardWalk walk = new ShardWalk();
@@ -196,16 +201,14 @@ final class ShardReader {
     /// they hold. One that is gone matters only when its records are missing somewhere: coverage is
     /// checked per partition.
     private void readNamedJournals(List<JournalRef> named) throws ObjectStoreException {
-        List<Tail> found =
-                ParallelReads.map(
-                        ParallelReads.ALL_CONNECTIONS, named, ref -> openNamed(ref.key()));
+        List<Tail> found = tailsOf(named, ref -> openNamed(ref.key()));
         List<String> missing = new ArrayList<>();
         for (int i = 0; i < named.size(); i++) {
             JournalRef ref = named.get(i);
-            if (found.get(i) instanceof Tail.Read(PackIndex index, var _)) {
+            if (found.get(i) instanceof Tail.Read(PackIndex index, var fetched, var _)) {
                 if (isWhatItsRefSays(ref, index)) {
                     refs.add(ref);
-                    journals.add(new Journal(ref, index));
+                    journals.add(new Journal(ref, index, fetched));
                 } else {
                     findings.add(wrongIdentity(ref.key(), index.facts(), Severity.WARNING));
                 }
@@ -226,14 +229,23 @@ final class ShardReader {
         }
     }
 
+    /// The first alone: it shows how much of each tail to fetch, which spares the others a request.
+    private static <A> List<Tail> tailsOf(List<A> journals, ParallelReads.Read<A, Tail> read)
+            throws ObjectStoreException {
+        List<Tail> found = new ArrayList<>();
+        if (!journals.isEmpty()) {
+            found.add(read.of(journals.getFirst()));
+            found.addAll(
+                    ParallelReads.map(
+                            ParallelReads.ALL_CONNECTIONS,
+                            journals.subList(1, journals.size()),
+                            read));
+        }
+        return found;
+    }
+
     private PackIndex kept(PackIndex index) {
-        return whole
-                ? index
-                : new PackIndex(
-                        index.facts(),
-                        index.sections().stream().map(this::forReading).toList(),
-                        index.indexCrc(),
-                        index.objectBytes());
+        return whole ? index : index.withSections(this::forReading);
     }
 
     private PackSection forReading(PackSection section) {
@@ -271,7 +283,11 @@ final class ShardReader {
 
     private sealed interface Tail {
         /// @param batches of the metadata shard, by section, as far as they could be read ahead
-        record Read(PackIndex index, Map<PackSection, ByteBuffer> batches) implements Tail {}
+        record Read(
+                PackIndex index,
+                Map<PartitionId, ByteBuffer> fetched,
+                Map<PackSection, ByteBuffer> batches)
+                implements Tail {}
 
         record Missing() implements Tail {}
 
@@ -280,15 +296,19 @@ final class ShardReader {
 
     private Tail openNamed(String key) throws ObjectStoreException {
         Tail tail = open(key, false);
-        return tail instanceof Tail.Read(PackIndex index, var batches)
-                ? new Tail.Read(kept(index), batches)
+        return tail instanceof Tail.Read(PackIndex index, var fetched, var batches)
+                ? new Tail.Read(kept(index), fetched, batches)
                 : tail;
     }
 
     private Tail open(String key, boolean withMetadata) throws ObjectStoreException {
         try {
-            PackIndex index = tails.open(key);
-            return new Tail.Read(index, withMetadata ? batches(key, index) : Map.of());
+            PackTails.Tail tail = tails.open(key);
+            long bytes = tail.internal().values().stream().mapToLong(ByteBuffer::remaining).sum();
+            return new Tail.Read(
+                    tail.index(),
+                    fetchedBytes.addAndGet(bytes) <= FETCHED_BYTES_MAX ? tail.internal() : Map.of(),
+                    withMetadata ? batches(key, tail.index()) : Map.of());
         } catch (ObjectStoreException.NotFound e) {
             return new Tail.Missing();
         } catch (CorruptObjectException e) {
@@ -342,11 +362,7 @@ final class ShardReader {
         for (int from = 0; from < following.size(); from += JOURNALS_AT_ONCE) {
             List<ObjectInfo> some =
                     following.subList(from, Math.min(following.size(), from + JOURNALS_AT_ONCE));
-            List<Tail> found =
-                    ParallelReads.map(
-                            ParallelReads.ALL_CONNECTIONS,
-                            some,
-                            object -> open(object.key(), metadata != null));
+            List<Tail> found = tailsOf(some, object -> open(object.key(), metadata != null));
             for (int i = 0; i < some.size(); i++) {
                 next(some.get(i), found.get(i));
             }
@@ -360,11 +376,12 @@ final class ShardReader {
     }
 
     private void next(ObjectInfo object, Tail tail) throws ObjectStoreException {
-        if (!(tail instanceof Tail.Read(PackIndex index, Map<PackSection, ByteBuffer> batches))) {
+        if (!(tail instanceof Tail.Read read)) {
             findings.add(unreadable(tail, object.key(), Severity.CORRUPT));
             passOver(object);
             return;
         }
+        PackIndex index = read.index();
         PackFacts facts = index.facts();
         if (!isWhatItsKeySays(object, facts)) {
             findings.add(wrongIdentity(object.key(), facts, Severity.CORRUPT));
@@ -399,7 +416,7 @@ final class ShardReader {
         }
         seen(index);
         if (!broken) {
-            fold(object, index, batches);
+            fold(object, read);
         }
     }
 
@@ -454,8 +471,8 @@ final class ShardReader {
         }
     }
 
-    private void fold(ObjectInfo object, PackIndex index, Map<PackSection, ByteBuffer> batches)
-            throws ObjectStoreException {
+    private void fold(ObjectInfo object, Tail.Read read) throws ObjectStoreException {
+        PackIndex index = read.index();
         PackFacts facts = index.facts();
         JournalRef ref =
                 new JournalRef(
@@ -469,7 +486,7 @@ final class ShardReader {
             return;
         }
         try {
-            replayMetadata(ref, index, batches);
+            replayMetadata(ref, index, read.batches());
             walk.take(index, object.lastModified().toEpochMilli());
         } catch (CorruptObjectException e) {
             breakAt(object, Kind.CRC_MISMATCH, String.valueOf(e.getMessage()));
@@ -480,7 +497,7 @@ final class ShardReader {
                 .forEach(producer ->
                         lastFrameTimeMs = Math.max(lastFrameTimeMs, producer.lastTimestampMs()));
         refs.add(ref);
-        journals.add(new Journal(ref, kept(index)));
+        journals.add(new Journal(ref, kept(index), read.fetched()));
         lastJournal = Optional.of(object.lastModified());
     }
 

@@ -162,7 +162,7 @@ final class TopicAssembly {
                     .sections()
                     .forEach(section ->
                             sections.computeIfAbsent(section.partition(), id -> new ArrayList<>())
-                                    .add(new JournalPart(journal.ref().key(), section)));
+                                    .add(journal.part(section)));
         }
         return sections;
     }

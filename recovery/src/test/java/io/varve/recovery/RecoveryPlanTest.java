@@ -276,6 +276,33 @@ class RecoveryPlanTest {
     }
 
     @Test
+    void aJournalWithCommitsAndRecordsCostsOneRequest() throws Exception {
+        cluster.found(1);
+        cluster.createTopic("__consumer_offsets", 1, Map.of());
+        cluster.createTopic("orders", 600, Map.of());
+        commitAndWriteInJournals(2);
+        long before = plan().cost().requests();
+
+        commitAndWriteInJournals(10);
+
+        RecoveryPlan plan = plan();
+        assertThat(plan.cost().requests() - before).isEqualTo(10);
+        assertThat(plan.groups().getFirst().offsets())
+                .containsExactly(new GroupPlan.CommittedOffset("orders", 0, 10, 10));
+    }
+
+    /// So many partitions that the index is larger than what is fetched of a tail at first.
+    private void commitAndWriteInJournals(int journals) throws Exception {
+        for (int journal = 1; journal <= journals; journal++) {
+            cluster.commitOffset("readers", "orders", 0, journal);
+            for (int partition = 0; partition < 600; partition++) {
+                cluster.append("orders", partition, 1);
+            }
+            cluster.journal(1);
+        }
+    }
+
+    @Test
     void groupOffsetsBehindARestoredEndAreLowered() throws Exception {
         cluster.found(2);
         cluster.createTopic("__consumer_offsets", 1, Map.of());

@@ -111,7 +111,7 @@ final class PackIndexCache {
 
     private PackIndex readTail(PackRef pack) throws ObjectStoreException {
         return pack.indexCrc() == null
-                ? journals.open(pack.key())
+                ? journals.open(pack.key()).index()
                 : PackReader.openSegment(store, pack.key(), pack.bytes());
     }
 

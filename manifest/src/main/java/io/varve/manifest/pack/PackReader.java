@@ -44,7 +44,12 @@ public final class PackReader {
 
     static PackIndex open(ObjectStore store, String key, int tailBytes)
             throws ObjectStoreException {
-        ObjectSlice tail = store.get(key, ByteRange.tail(tailBytes));
+        return open(store, key, store.get(key, ByteRange.tail(tailBytes)));
+    }
+
+    /// @param tail what was fetched of the object's end; the index may begin in front of it
+    static PackIndex open(ObjectStore store, String key, ObjectSlice tail)
+            throws ObjectStoreException {
         ByteBuffer bytes = tail.bytes();
         if (tail.position() + bytes.remaining() != tail.objectBytes()) {
             throw new CorruptObjectException(

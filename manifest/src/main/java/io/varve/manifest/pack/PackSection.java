@@ -145,6 +145,11 @@ public record PackSection(
         }
     }
 
+    /// Whether a topic is named like those of the brokers, such as `__consumer_offsets`.
+    public static boolean isInternal(String topicName) {
+        return topicName.startsWith("__");
+    }
+
     public boolean hasRecords() {
         return length > 0;
     }

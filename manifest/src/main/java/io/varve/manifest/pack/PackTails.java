@@ -1,29 +1,60 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.manifest.pack;
 
+import io.varve.manifest.PartitionId;
+import io.varve.objectstore.ByteRange;
+import io.varve.objectstore.ObjectSlice;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 
-/// Reads the indexes of packs that are alike, such as the journals of a shard. Fetches as much of
-/// each tail as an index before it needed, so that one request is enough. Thread-safe.
+/// Reads the ends of packs that are alike, such as the journals of a shard: the index, and the
+/// records of internal topics in front of it. Fetches as much of each tail as one before it needed,
+/// so that one request is enough. Thread-safe.
 public final class PackTails {
     private static final int TAIL_BYTES_MAX = 4 << 20;
 
-    private final ObjectStore store;
+    /// More than this is worth a request of its own.
+    private static final int INTERNAL_BYTES_MAX = 256 << 10;
 
-    /// A guess: when two threads set it at once, either will do.
-    private volatile int tailBytes = PackReader.TAIL_BYTES;
+    private final ObjectStore store;
+    private final AtomicInteger tailBytes = new AtomicInteger(PackReader.TAIL_BYTES);
+
+    /// @param internal unchecked bytes of the sections of internal topics that came with the index
+    public record Tail(PackIndex index, Map<PartitionId, ByteBuffer> internal) {}
 
     public PackTails(ObjectStore store) {
         this.store = store;
     }
 
-    /// As [PackReader#open].
-    public PackIndex open(String key) throws ObjectStoreException {
-        PackIndex index = PackReader.open(store, key, tailBytes);
-        PackSection last = index.sections().isEmpty() ? null : index.sections().getLast();
-        long needed = last == null ? 0 : index.objectBytes() - last.position() - last.length();
-        tailBytes = (int) Math.max(tailBytes, Math.min(TAIL_BYTES_MAX, needed + needed / 8));
-        return index;
+    /// Fails as [PackReader#open] does.
+    public Tail open(String key) throws ObjectStoreException {
+        ObjectSlice tail = store.get(key, ByteRange.tail(tailBytes.get()));
+        PackIndex index = PackReader.open(store, key, tail);
+        Map<PartitionId, ByteBuffer> internal = new HashMap<>();
+        if (index.sections().isEmpty()) {
+            return new Tail(index, internal);
+        }
+        PackSection last = index.sections().getLast();
+        long indexPosition = last.position() + last.length();
+        long from = indexPosition;
+        for (PackSection section : index.sections().reversed()) {
+            if (!PackSection.isInternal(section.topicName())
+                    || indexPosition - section.position() > INTERNAL_BYTES_MAX) {
+                break;
+            }
+            from = section.position();
+            if (from >= tail.position()) {
+                byte[] copy = new byte[(int) section.length()]; // a slice would keep all the tail
+                tail.bytes().get((int) (from - tail.position()), copy);
+                internal.put(section.partition(), ByteBuffer.wrap(copy));
+            }
+        }
+        long needed = index.objectBytes() - from;
+        tailBytes.accumulateAndGet((int) Math.min(TAIL_BYTES_MAX, needed + needed / 8), Math::max);
+        return new Tail(index, internal);
     }
 }

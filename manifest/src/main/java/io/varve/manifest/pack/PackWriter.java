@@ -14,8 +14,11 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +52,7 @@ public final class PackWriter implements AutoCloseable {
     private final @Nullable FileOutput file;
     private final @Nullable Supplier<BodyBlocks> readAgain;
     private final List<SectionBuilder> sections = new ArrayList<>();
-    private final List<List<ByteBuffer>> buffers = new ArrayList<>();
+    private final Map<SectionBuilder, List<ByteBuffer>> buffers = new IdentityHashMap<>();
     private final Set<PartitionId> partitions = new HashSet<>();
     private boolean verifies = true;
     private boolean finished;
@@ -142,8 +145,8 @@ public final class PackWriter implements AutoCloseable {
             section = new SectionBuilder(ledger, aborted, chunkBytes, verifies, file);
         } else {
             List<ByteBuffer> own = new ArrayList<>();
-            buffers.add(own);
             section = new SectionBuilder(ledger, aborted, chunkBytes, verifies, own::add);
+            buffers.put(section, own);
         }
         sections.add(section);
         return section;
@@ -162,6 +165,11 @@ public final class PackWriter implements AutoCloseable {
             throw new IllegalStateException("pack is finished: kind=" + facts.kind());
         }
         finished = true;
+        if (file == null) {
+            // Next to the index, where a restore gets them with the same request: see PackTails.
+            sections.sort(
+                    Comparator.comparing(section -> PackSection.isInternal(section.topicName())));
+        }
         List<PackSection> entries = new ArrayList<>(sections.size());
         long position = PackCodec.MAGIC_BYTES;
         for (SectionBuilder section : sections) {
@@ -222,7 +230,7 @@ public final class PackWriter implements AutoCloseable {
         }
         List<ByteBuffer> all = new ArrayList<>();
         all.add(PackCodec.magic());
-        buffers.forEach(all::addAll);
+        sections.forEach(section -> all.addAll(buffers.getOrDefault(section, List.of())));
         all.add(index);
         all.add(trailer);
         return ObjectBody.of(all, crc);

@@ -287,4 +287,8 @@ public final class SectionBuilder {
     private List<ProducerState> producers() {
         return producerIds.stream().map(ledger::producer).flatMap(Optional::stream).toList();
     }
+
+    String topicName() {
+        return ledger.topicName();
+    }
 }
