@@ -42,17 +42,17 @@ final class TrainCommand implements Callable<Integer> {
         Files.writeString(records, "one\ntwo\nthree\n");
         ReadyLine ready = TrainingBroker.start(folder);
         String[] kafka = {"--bootstrap", ready.kafka()};
-        String[] http = {"--http", ready.http()};
         String[] bucket = {"--bucket", ready.bucket()};
         run(kafka, "topic", "create", TOPIC, "--partitions", "2");
         run(kafka, "produce", TOPIC, "--input", records.toString());
         run(kafka, "consume", TOPIC, "--from", "earliest", "--max", "3", "--group", TOPIC);
         run(kafka, "group", "describe", TOPIC);
         run(kafka, "topic", "describe", TOPIC);
-        run(http, "archive", "flush", "--segments");
-        run(http, "topic", "storage", TOPIC);
+        run(kafka, "archive", "flush", "--segments");
+        run(kafka, "topic", "storage", TOPIC);
         run(bucket, "bucket", "ls");
         run(bucket, "recover", "plan", "--cluster");
+        TrainingBucket.use();
         return ExitCode.DONE;
     }
 

@@ -25,10 +25,16 @@ public final class ThisProgram {
     }
 
     /// The same for a process that lives for a minute or so: it ends before the second compiler has
-    /// earned what it takes.
+    /// earned what it takes. The code cache stays as large as with it: a small one causes full
+    /// collections.
     public static List<String> shortLived(String heap, String... arguments) {
         List<String> command = command(heap, arguments);
-        command.addAll(1, List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        command.addAll(
+                1,
+                List.of(
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:ReservedCodeCacheSize=240m"));
         return command;
     }
 
