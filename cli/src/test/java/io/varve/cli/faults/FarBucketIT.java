@@ -91,7 +91,7 @@ class FarBucketIT {
     private static BrokerNode broker(Path folder, MinioBucket bucket) throws IOException {
         BrokerNode broker =
                 BrokerNode.in(folder)
-                        .with("archive.bucket", bucket.url())
+                        .with("archive.bucket", bucket.urlWithoutLink())
                         .with("log.file.bytes", "16777216")
                         .with("log.local.retention.ms", "60000")
                         .with("offsets.topic.num.partitions", "50");
@@ -299,7 +299,7 @@ class FarBucketIT {
                     "--yes",
                     "--force",
                     "--bucket",
-                    bucket.url());
+                    bucket.urlWithoutLink());
             double planned = secondsSince(beganNs);
             broker.start();
             double started = secondsSince(beganNs);

@@ -115,6 +115,11 @@ final class MinioBucket implements Bucket {
         return urlAt(front.port());
     }
 
+    /// Without the link that can be cut, which takes processor time from what is measured.
+    String urlWithoutLink() {
+        return urlAt(wire.endpoint().getPort());
+    }
+
     private static String urlAt(int port) {
         return "s3://" + BUCKET + "?endpoint=http://127.0.0.1:" + port + "&region=us-east-1";
     }
