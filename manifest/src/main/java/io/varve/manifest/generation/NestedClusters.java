@@ -30,6 +30,11 @@ public final class NestedClusters {
     static final int REQUESTS_MAX = 64;
 
     private static final int PAGE_KEYS = 1_000;
+
+    /// Enough to see that one of the cluster's own folders is large. A full page of it would only
+    /// delay each start.
+    private static final int SHORT_PAGE_KEYS = 100;
+
     private static final String UNREADABLE = "unreadable";
 
     /// What a cluster's own objects lie in.
@@ -100,9 +105,11 @@ public final class NestedClusters {
             throws ObjectStoreException {
         String after = "";
         boolean more = true;
+        boolean amongOwn = claimed && folder.isEmpty();
         while (more && requests < REQUESTS_MAX) {
             requests++;
-            List<ObjectInfo> page = store.list(folder, after, PAGE_KEYS);
+            int keysMax = amongOwn ? SHORT_PAGE_KEYS : PAGE_KEYS;
+            List<ObjectInfo> page = store.list(folder, after, keysMax);
             for (ObjectInfo object : page) {
                 if (mayBeIdentity(object.key())) {
                     Optional<Neighbour> found = neighbour(object.key());
@@ -111,13 +118,13 @@ public final class NestedClusters {
                     }
                 }
             }
-            more = page.size() == PAGE_KEYS;
+            more = page.size() == keysMax;
             if (more) {
                 String last = page.getLast().key();
                 int slash = last.indexOf('/', folder.length());
                 after = slash < 0 ? last : last.substring(0, slash) + (char) ('/' + 1);
-                if (slash >= 0
-                        && !(claimed && OWN_FOLDERS.contains(last.substring(0, slash + 1)))) {
+                amongOwn = claimed && OWN_FOLDERS.contains(last.substring(0, slash + 1));
+                if (slash >= 0 && !amongOwn) {
                     String child = last.substring(0, slash + 1);
                     Optional<Neighbour> found = neighbour(child + BucketKeys.varveJson());
                     if (found.isPresent()) {

@@ -117,6 +117,20 @@ final class NestedClustersTest {
     }
 
     @Test
+    void aClusterIsSeenBetweenTheLargeFoldersOfThisOne() throws IOException {
+        found("", "OWN");
+        for (String folder : new String[] {"shards/", "team/", "topics/"}) {
+            for (int i = 0; i < 500; i++) {
+                put(folder + i);
+            }
+        }
+        assertThat(neighbourOf("")).isEmpty();
+
+        found("team/other", "OTHER");
+        assertThat(neighbourOf("").orElseThrow().clusterId()).isEqualTo("OTHER");
+    }
+
+    @Test
     void asksABoundedNumberOfTimes() throws IOException {
         for (int folder = 0; folder < 100; folder++) {
             for (int i = 0; i < 1_001; i++) {
