@@ -21,6 +21,7 @@ import io.varve.manifest.pack.PackKind;
 import io.varve.manifest.pack.PackReader;
 import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.pack.PackTails;
+import io.varve.manifest.pack.SlimSections;
 import io.varve.manifest.state.PartitionLedger;
 import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
@@ -40,7 +41,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -62,11 +62,10 @@ final class ShardReader {
     private final ShardSurvey survey;
     private final List<Finding> findings;
     private final PackTails tails;
-    private final boolean whole;
+    private final @Nullable SlimSections slim;
 
     private final List<JournalRef> refs = new ArrayList<>();
     private final List<Journal> journals = new ArrayList<>();
-    private final Map<PartitionId, PackSection> firstSections = new ConcurrentHashMap<>();
     private final AtomicLong fetchedBytes = new AtomicLong();
     private List<DoomedObject> doomed = List.of();
     private @Nullable MetadataFold metadata;
@@ -96,7 +95,7 @@ final class ShardReader {
         this.survey = survey;
         this.findings = findings;
         this.tails = new PackTails(store);
-        this.whole = whole;
+        this.slim = whole ? null : new SlimSections();
         this.metadata = survey.shard().isMetadata() ? MetadataFold.empty() : null;
     }
 
@@ -201,7 +200,7 @@ final class ShardReader {
     /// they hold. One that is gone matters only when its records are missing somewhere: coverage is
     /// checked per partition.
     private void readNamedJournals(List<JournalRef> named) throws ObjectStoreException {
-        List<Tail> found = tailsOf(named, ref -> openNamed(ref.key()));
+        List<Tail> found = tailsOf(named, ref -> open(ref.key(), slim, false));
         List<String> missing = new ArrayList<>();
         for (int i = 0; i < named.size(); i++) {
             JournalRef ref = named.get(i);
@@ -242,15 +241,6 @@ final class ShardReader {
                             read));
         }
         return found;
-    }
-
-    private PackIndex kept(PackIndex index) {
-        return whole ? index : index.withSections(this::forReading);
-    }
-
-    private PackSection forReading(PackSection section) {
-        PackSection first = firstSections.putIfAbsent(section.partition(), section);
-        return section.forReading(first == null ? section : first);
     }
 
     /// Of this cluster, the shard of its key (perhaps of an older generation), and as long as when
@@ -294,16 +284,10 @@ final class ShardReader {
         record Damaged(String why) implements Tail {}
     }
 
-    private Tail openNamed(String key) throws ObjectStoreException {
-        Tail tail = open(key, false);
-        return tail instanceof Tail.Read(PackIndex index, var fetched, var batches)
-                ? new Tail.Read(kept(index), fetched, batches)
-                : tail;
-    }
-
-    private Tail open(String key, boolean withMetadata) throws ObjectStoreException {
+    private Tail open(String key, @Nullable SlimSections sections, boolean withMetadata)
+            throws ObjectStoreException {
         try {
-            PackTails.Tail tail = tails.open(key);
+            PackTails.Tail tail = tails.open(key, sections);
             long bytes = tail.internal().values().stream().mapToLong(ByteBuffer::remaining).sum();
             return new Tail.Read(
                     tail.index(),
@@ -362,7 +346,7 @@ final class ShardReader {
         for (int from = 0; from < following.size(); from += JOURNALS_AT_ONCE) {
             List<ObjectInfo> some =
                     following.subList(from, Math.min(following.size(), from + JOURNALS_AT_ONCE));
-            List<Tail> found = tailsOf(some, object -> open(object.key(), metadata != null));
+            List<Tail> found = tailsOf(some, object -> open(object.key(), null, metadata != null));
             for (int i = 0; i < some.size(); i++) {
                 next(some.get(i), found.get(i));
             }
@@ -497,7 +481,7 @@ final class ShardReader {
                 .forEach(producer ->
                         lastFrameTimeMs = Math.max(lastFrameTimeMs, producer.lastTimestampMs()));
         refs.add(ref);
-        journals.add(new Journal(ref, kept(index), read.fetched()));
+        journals.add(new Journal(ref, slim == null ? index : slim.of(index), read.fetched()));
         lastJournal = Optional.of(object.lastModified());
     }
 

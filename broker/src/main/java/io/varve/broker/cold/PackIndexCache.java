@@ -6,6 +6,7 @@ import io.varve.manifest.pack.PackIndex;
 import io.varve.manifest.pack.PackReader;
 import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.pack.PackTails;
+import io.varve.manifest.pack.SlimSections;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import java.util.LinkedHashMap;
@@ -104,25 +105,24 @@ final class PackIndexCache {
                             + ", indexCrc="
                             + Integer.toHexString(index.indexCrc()));
         }
-        PackIndex kept = index.withSections(section -> section.forReading(section));
-        keep(pack.key(), kept);
-        return kept;
+        keep(pack.key(), index);
+        return index;
     }
 
     private PackIndex readTail(PackRef pack) throws ObjectStoreException {
         return pack.indexCrc() == null
-                ? journals.open(pack.key()).index()
-                : PackReader.openSegment(store, pack.key(), pack.bytes());
+                ? journals.open(pack.key(), new SlimSections()).index()
+                : new SlimSections().of(PackReader.openSegment(store, pack.key(), pack.bytes()));
     }
 
     private PackIndex readSmall(PackRef pack) throws ObjectStoreException {
         try {
-            return PackReader.parse(chunks.loadWhole(pack), pack.key());
+            return PackReader.parse(chunks.loadWhole(pack), pack.key(), new SlimSections());
         } catch (CorruptObjectException e) {
             chunks.dropWhole(pack); // perhaps only the cached file is damaged
         }
         try {
-            return PackReader.parse(chunks.loadWhole(pack), pack.key());
+            return PackReader.parse(chunks.loadWhole(pack), pack.key(), new SlimSections());
         } catch (CorruptObjectException e) {
             chunks.dropWhole(pack);
             throw e;

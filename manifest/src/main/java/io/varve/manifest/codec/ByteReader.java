@@ -65,6 +65,10 @@ public final class ByteReader {
         return value;
     }
 
+    public void skip(long bytes) {
+        need(bytes).position(buffer.position() + (int) bytes);
+    }
+
     public String text() {
         byte[] utf8 = bytes();
         String text = new String(utf8, StandardCharsets.UTF_8);

@@ -93,6 +93,15 @@ public final class StateCodec {
         return in.list(PRODUCER_BYTES_MIN, () -> readProducer(in));
     }
 
+    /// Passes over what [#readProducers] reads.
+    public static void skipProducers(ByteReader in) {
+        for (int left = in.i32(); left > 0; left--) {
+            in.skip(Long.BYTES + Short.BYTES + Integer.BYTES + Long.BYTES);
+            in.skip(in.flag() ? Long.BYTES : 0);
+            in.skip((long) in.i32() * BATCH_BYTES);
+        }
+    }
+
     private static ProducerState readProducer(ByteReader in) {
         return new ProducerState(
                 in.i64(),

@@ -11,9 +11,11 @@ import io.varve.manifest.codec.Crc32c;
 import io.varve.manifest.codec.StateCodec;
 import io.varve.manifest.pack.PackSection.SparsePoint;
 import io.varve.manifest.state.PartitionState.ManifestRef;
+import io.varve.manifest.state.ProducerState;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Index and trailer of a pack as bytes, version 1 (docs/formats/pack-v1.md).
 ///
@@ -166,15 +168,21 @@ final class PackCodec {
         return read;
     }
 
+    /// @param slim null for whole sections
     /// @throws CorruptObjectException CRC, a field or an invariant is wrong
-    static PackIndex readIndex(ByteBuffer bytes, Trailer trailer, long objectBytes, String object) {
+    static PackIndex readIndex(
+            ByteBuffer bytes,
+            Trailer trailer,
+            long objectBytes,
+            String object,
+            @Nullable SlimSections slim) {
         ByteReader in = new ByteReader(bytes, object);
         if (Crc32c.of(bytes) != trailer.indexCrc()) {
             throw in.corrupt("pack index crc mismatch: bytes=" + bytes.remaining());
         }
         try {
             PackFacts facts = readFacts(in);
-            List<PackSection> sections = in.list(SECTION_BYTES_MIN, () -> readSection(in));
+            List<PackSection> sections = in.list(SECTION_BYTES_MIN, () -> readSection(in, slim));
             in.end();
             checkCover(sections, trailer.indexPosition(), in);
             return new PackIndex(facts, sections, trailer.indexCrc(), objectBytes);
@@ -216,15 +224,19 @@ final class PackCodec {
                 in.i64());
     }
 
-    private static PackSection readSection(ByteReader in) {
+    private static PackSection readSection(ByteReader in, @Nullable SlimSections slim) {
         int flags = in.i16();
         if (flags != 0) {
             throw in.corrupt("unknown section flags: flags=" + flags);
         }
         PartitionId partition = StateCodec.readPartition(in);
+        SlimSections.Names names =
+                slim == null
+                        ? new SlimSections.Names(partition, in.text())
+                        : slim.shared(partition, in.text());
         return new PackSection(
-                partition,
-                in.text(),
+                names.partition(),
+                names.topicName(),
                 in.i64(),
                 in.i64(),
                 in.i64(),
@@ -235,11 +247,25 @@ final class PackCodec {
                 in.i64(),
                 StateCodec.readEpochs(in),
                 StateCodec.readAborted(in),
-                StateCodec.readProducers(in),
-                in.list(FACT_BYTES_MIN, () -> readFact(in)),
+                slim == null ? StateCodec.readProducers(in) : withoutProducers(in),
+                slim == null ? readControlFacts(in) : withoutControlFacts(in),
                 in.list(SPARSE_POINT_BYTES, () -> new SparsePoint(in.i64(), in.i64(), in.i64())),
                 in.i32(),
                 in.list(Integer.BYTES, in::i32));
+    }
+
+    private static List<ProducerState> withoutProducers(ByteReader in) {
+        StateCodec.skipProducers(in);
+        return List.of();
+    }
+
+    private static List<ControlFact> withoutControlFacts(ByteReader in) {
+        var _ = readControlFacts(in);
+        return List.of();
+    }
+
+    private static List<ControlFact> readControlFacts(ByteReader in) {
+        return in.list(FACT_BYTES_MIN, () -> readFact(in));
     }
 
     private static ControlFact readFact(ByteReader in) {

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 
 /// What a pack says of itself: its facts and its sections, at most one per partition. Immutable.
 ///
@@ -44,11 +43,6 @@ public record PackIndex(
         return section(partition)
                 .orElseThrow(() ->
                         new CorruptObjectException("segment without its partition: object=" + key));
-    }
-
-    /// The same with each section replaced.
-    public PackIndex withSections(UnaryOperator<PackSection> replace) {
-        return new PackIndex(facts, sections.stream().map(replace).toList(), indexCrc, objectBytes);
     }
 
     /// All sections by partition.

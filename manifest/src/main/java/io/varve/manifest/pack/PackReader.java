@@ -9,6 +9,7 @@ import io.varve.objectstore.ObjectSlice;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /// Reads packs from a store: the index by one ranged GET of the tail (a second one when the index
 /// is larger than the guess), then ranges of sections, always whole chunks, each checked. Keeps
@@ -44,11 +45,13 @@ public final class PackReader {
 
     static PackIndex open(ObjectStore store, String key, int tailBytes)
             throws ObjectStoreException {
-        return open(store, key, store.get(key, ByteRange.tail(tailBytes)));
+        return open(store, key, store.get(key, ByteRange.tail(tailBytes)), null);
     }
 
     /// @param tail what was fetched of the object's end; the index may begin in front of it
-    static PackIndex open(ObjectStore store, String key, ObjectSlice tail)
+    /// @param slim null for whole sections
+    static PackIndex open(
+            ObjectStore store, String key, ObjectSlice tail, @Nullable SlimSections slim)
             throws ObjectStoreException {
         ByteBuffer bytes = tail.bytes();
         if (tail.position() + bytes.remaining() != tail.objectBytes()) {
@@ -73,7 +76,7 @@ public final class PackReader {
         } else {
             index = span(store, key, trailer.indexPosition(), trailer.indexLength());
         }
-        return PackCodec.readIndex(index, trailer, tail.objectBytes(), key);
+        return PackCodec.readIndex(index, trailer, tail.objectBytes(), key, slim);
     }
 
     /// As the other one, for a segment whose size and index checksum are known, from a manifest.
@@ -101,12 +104,17 @@ public final class PackReader {
     /// @param object from its position to its limit
     /// @throws VersionTooNewException the pack is of a later format version
     public static PackIndex parse(ByteBuffer object, String key) {
+        return parse(object, key, null);
+    }
+
+    /// @param slim null for whole sections
+    public static PackIndex parse(ByteBuffer object, String key, @Nullable SlimSections slim) {
         ByteBuffer bytes = object.slice();
         PackCodec.Trailer trailer = PackCodec.readTrailer(bytes, bytes.remaining(), key);
         PackCodec.checkMagic(bytes, key);
         ByteBuffer index =
                 bytes.slice(Math.toIntExact(trailer.indexPosition()), trailer.indexLength());
-        return PackCodec.readIndex(index, trailer, bytes.remaining(), key);
+        return PackCodec.readIndex(index, trailer, bytes.remaining(), key, slim);
     }
 
     /// Reads chunks `[firstChunk, endChunk)` of a section in one request.

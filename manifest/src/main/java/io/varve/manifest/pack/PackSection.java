@@ -48,30 +48,6 @@ public record PackSection(
     /// @param position bytes from the start of the section
     public record SparsePoint(long offset, long maxTimestampMs, long position) {}
 
-    /// Only what it takes to read the records: less than half as large in memory.
-    ///
-    /// @param like another section of the same partition, to share what is equal
-    public PackSection forReading(PackSection like) {
-        return new PackSection(
-                like.partition,
-                like.topicName,
-                baseOffset,
-                endOffset,
-                firstTimestampMs,
-                maxTimestampMs,
-                position,
-                length,
-                batchCount,
-                recordCount,
-                epochs,
-                aborted,
-                List.of(),
-                List.of(),
-                sparseIndex,
-                chunkBytes,
-                chunkCrcs);
-    }
-
     public PackSection {
         epochs = List.copyOf(epochs);
         aborted = List.copyOf(aborted);

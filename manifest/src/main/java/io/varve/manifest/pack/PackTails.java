@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the ends of packs that are alike, such as the journals of a shard: the index, and the
 /// records of internal topics in front of it. Fetches as much of each tail as one before it needed,
@@ -31,9 +32,11 @@ public final class PackTails {
     }
 
     /// Fails as [PackReader#open] does.
-    public Tail open(String key) throws ObjectStoreException {
+    ///
+    /// @param slim null for whole sections
+    public Tail open(String key, @Nullable SlimSections slim) throws ObjectStoreException {
         ObjectSlice tail = store.get(key, ByteRange.tail(tailBytes.get()));
-        PackIndex index = PackReader.open(store, key, tail);
+        PackIndex index = PackReader.open(store, key, tail, slim);
         Map<PartitionId, ByteBuffer> internal = new HashMap<>();
         if (index.sections().isEmpty()) {
             return new Tail(index, internal);

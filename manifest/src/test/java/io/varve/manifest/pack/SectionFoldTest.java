@@ -97,6 +97,10 @@ final class SectionFoldTest {
         store.put("pack" + pack, written.body(), PutMode.IF_ABSENT);
         PackIndex read = PackReader.open(store, "pack" + pack);
         assertThat(read).isEqualTo(written.index());
+        SlimSections slim = new SlimSections();
+        assertThat(new PackTails(store).open("pack" + pack, slim).index())
+                .as("read without its producers")
+                .isEqualTo(slim.of(read));
         return SectionFold.fold(folded, read.sections().getFirst()).orElseThrow();
     }
 
