@@ -15,6 +15,7 @@ import io.varve.objectstore.PutMode;
 import io.varve.objectstore.RequestListener;
 import io.varve.objectstore.StoreAccess;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
 
@@ -26,7 +27,8 @@ final class TrainingBucket {
     private TrainingBucket() {}
 
     static void use() throws IOException {
-        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer server =
+                HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
         server.createContext("/", TrainingBucket::answer);
         server.start();
         String url =

@@ -41,6 +41,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -95,7 +96,7 @@ final class ShardReader {
         this.survey = survey;
         this.findings = findings;
         this.tails = new PackTails(store);
-        this.slim = whole ? null : new SlimSections();
+        this.slim = whole ? null : new SlimSections(new ConcurrentHashMap<>());
         this.metadata = survey.shard().isMetadata() ? MetadataFold.empty() : null;
     }
 

@@ -9,7 +9,6 @@ import io.varve.objectstore.ObjectStoreException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the ends of packs that are alike, such as the journals of a shard: the index, and the
@@ -22,7 +21,9 @@ public final class PackTails {
     private static final int INTERNAL_BYTES_MAX = 256 << 10;
 
     private final ObjectStore store;
-    private final AtomicInteger tailBytes = new AtomicInteger(PackReader.TAIL_BYTES);
+
+    /// A guess: when two threads set it at once, either will do.
+    private volatile int tailBytes = PackReader.TAIL_BYTES;
 
     /// @param internal unchecked bytes of the sections of internal topics that came with the index
     public record Tail(PackIndex index, Map<PartitionId, ByteBuffer> internal) {}
@@ -35,7 +36,7 @@ public final class PackTails {
     ///
     /// @param slim null for whole sections
     public Tail open(String key, @Nullable SlimSections slim) throws ObjectStoreException {
-        ObjectSlice tail = store.get(key, ByteRange.tail(tailBytes.get()));
+        ObjectSlice tail = store.get(key, ByteRange.tail(tailBytes));
         PackIndex index = PackReader.open(store, key, tail, slim);
         Map<PartitionId, ByteBuffer> internal = new HashMap<>();
         if (index.sections().isEmpty()) {
@@ -57,7 +58,7 @@ public final class PackTails {
             }
         }
         long needed = index.objectBytes() - from;
-        tailBytes.accumulateAndGet((int) Math.min(TAIL_BYTES_MAX, needed + needed / 8), Math::max);
+        tailBytes = (int) Math.max(tailBytes, Math.min(TAIL_BYTES_MAX, needed + needed / 8));
         return new Tail(index, internal);
     }
 }

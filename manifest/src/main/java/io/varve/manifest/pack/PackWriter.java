@@ -15,8 +15,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -52,7 +52,7 @@ public final class PackWriter implements AutoCloseable {
     private final @Nullable FileOutput file;
     private final @Nullable Supplier<BodyBlocks> readAgain;
     private final List<SectionBuilder> sections = new ArrayList<>();
-    private final Map<SectionBuilder, List<ByteBuffer>> buffers = new IdentityHashMap<>();
+    private final Map<PartitionId, List<ByteBuffer>> buffers = new HashMap<>();
     private final Set<PartitionId> partitions = new HashSet<>();
     private boolean verifies = true;
     private boolean finished;
@@ -146,7 +146,7 @@ public final class PackWriter implements AutoCloseable {
         } else {
             List<ByteBuffer> own = new ArrayList<>();
             section = new SectionBuilder(ledger, aborted, chunkBytes, verifies, own::add);
-            buffers.put(section, own);
+            buffers.put(ledger.id(), own);
         }
         sections.add(section);
         return section;
@@ -230,7 +230,8 @@ public final class PackWriter implements AutoCloseable {
         }
         List<ByteBuffer> all = new ArrayList<>();
         all.add(PackCodec.magic());
-        sections.forEach(section -> all.addAll(buffers.getOrDefault(section, List.of())));
+        sections.forEach(
+                section -> all.addAll(buffers.getOrDefault(section.partition(), List.of())));
         all.add(index);
         all.add(trailer);
         return ObjectBody.of(all, crc);

@@ -2,17 +2,28 @@
 package io.varve.manifest.pack;
 
 import io.varve.manifest.PartitionId;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /// Sections with only what it takes to read their records: no producers and no control facts. Those
 /// of one partition share its id and name. They are less than half as large in memory, which counts
-/// with a thousand partitions in an hour of journals. Thread-safe.
+/// with a thousand partitions in an hour of journals. As thread-safe as its map.
 public final class SlimSections {
-    private final Map<PartitionId, Names> known = new ConcurrentHashMap<>();
+    private final Map<PartitionId, Names> known;
 
-    record Names(PartitionId partition, String topicName) {}
+    /// What the sections of a partition share.
+    public record Names(PartitionId partition, String topicName) {}
+
+    /// For one thread.
+    public SlimSections() {
+        this(new HashMap<>());
+    }
+
+    /// @param known empty; it is filled from here on
+    public SlimSections(Map<PartitionId, Names> known) {
+        this.known = known;
+    }
 
     Names shared(PartitionId partition, String topicName) {
         Names names = known.get(partition);
