@@ -174,6 +174,7 @@ final class Checkpointer implements Stepper {
         }
         if (!listed) {
             indexes = CheckpointStore.indexes(context.store(), source.shard());
+            takeDoomedSince(last);
             listed = true;
             return new StepResult.Progressed();
         }
@@ -185,6 +186,18 @@ final class Checkpointer implements Stepper {
             return new StepResult.Progressed();
         }
         return draft(last, settings);
+    }
+
+    /// Another leader may have put a checkpoint after this one opened the shard. The next
+    /// checkpoint must not name a journal that it doomed.
+    private void takeDoomedSince(@Nullable Verified last) throws ObjectStoreException {
+        long end = shadow.position().endIndex();
+        long known = last == null ? 0 : last.endIndex();
+        if (indexes.stream().anyMatch(index -> index > known && index <= end)) {
+            CheckpointStore.newestUsable(context.store(), source.shard(), end)
+                    .checkpoint()
+                    .ifPresent(theirs -> shadow.takeDoomed(theirs.doomed()));
+        }
     }
 
     private boolean isOlderSearchDue() {

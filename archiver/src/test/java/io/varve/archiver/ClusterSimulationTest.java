@@ -40,6 +40,7 @@ class ClusterSimulationTest {
                     3553879310L,
                     2372125263L,
                     201909778L,
+                    375989189L,
                     1722L
                 }) {
             live(seed);
