@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 ///   its records; here a producer that lies about the count inside its own compressed batch hurts
 ///   the readers of that batch and nobody else, because offsets come from the header, and
 ///   decompressing would cost more than everything else on the write path.
-/// - **another codec asked for, keys required, or a timestamp out of range**: Kafka's own
-///   LogValidator, which decompresses and rewrites.
+/// - **another codec asked for, keys required, or a timestamp out of range or missing**: Kafka's
+///   own LogValidator, which decompresses and rewrites.
 ///
 /// Thread-safe.
 public final class BatchCheck {
@@ -84,7 +84,8 @@ public final class BatchCheck {
         long nowMs = clock.millis();
         if (request.origin() == Origin.CLIENT
                 && (BatchConversion.needed(request.rules(), first)
-                        || isLateWithin(first, request.rules(), nowMs))) {
+                        || isLateWithin(first, request.rules(), nowMs)
+                        || lacksLargestTimestamp(first))) {
             TopicPartition partition =
                     new TopicPartition(topicNames.apply(request.id()), request.id().partition());
             Result converted = BatchConversion.convert(request, partition, batches, first, nowMs);
@@ -99,6 +100,12 @@ public final class BatchCheck {
     /// are to blame.
     private static boolean isLateWithin(BatchHeader batch, AppendRules rules, long nowMs) {
         return batch.compressionId() != 0 && !mayStore(rules, batch.maxTimestampMs(), nowMs);
+    }
+
+    /// Sarama up to 1.45.0 leaves it out. Retention and look-ups by time need it, and only the
+    /// records of a compressed batch can tell it.
+    private static boolean lacksLargestTimestamp(BatchHeader batch) {
+        return batch.compressionId() != 0 && batch.maxTimestampMs() == RecordBatch.NO_TIMESTAMP;
     }
 
     private Result shape(AppendRequest request, ByteBuffer batches) {

@@ -42,6 +42,25 @@ class BatchCheckTest {
     }
 
     @Test
+    void aCompressedBatchWithoutItsLargestTimestampGetsThatOfItsRecords() {
+        MemoryRecordsBuilder builder =
+                MemoryRecords.builder(
+                        ByteBuffer.allocate(512),
+                        Compression.gzip().build(),
+                        TimestampType.CREATE_TIME,
+                        0L);
+        builder.append(TestBatches.TIME_MS - 5, null, new byte[10]);
+        builder.append(TestBatches.TIME_MS - 9, null, new byte[10]);
+        ByteBuffer batch = copyOf(builder.build().buffer());
+        batch.putLong(35, -1); // largest timestamp
+
+        var good = (BatchCheck.Result.Good) check(withCrc(batch), AppendRules.DEFAULT);
+
+        assertThat(good.checked().getFirst().header().maxTimestampMs())
+                .isEqualTo(TestBatches.TIME_MS - 5);
+    }
+
+    @Test
     void aFlippedByteIsCorrupt() {
         ByteBuffer batch = copyOf(TestBatches.plain(3));
         batch.put(batch.limit() - 3, (byte) (batch.get(batch.limit() - 3) ^ 1));
