@@ -18,7 +18,8 @@ import picocli.CommandLine.Spec;
             ClusterMoveLeader.class,
             ClusterBalance.class,
             ClusterDrain.class,
-            ClusterUndrain.class
+            ClusterUndrain.class,
+            ClusterReplace.class
         })
 public final class ClusterCommand implements Runnable {
     @Spec

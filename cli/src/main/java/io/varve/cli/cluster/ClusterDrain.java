@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
             "  varve cluster drain 3"
         })
 final class ClusterDrain implements Callable<Integer> {
-    private static final Duration LOOK = Duration.ofMillis(500);
+    static final Duration LOOK = Duration.ofMillis(500);
 
     @Mixin private final Output output = new Output();
     @Mixin private final ClusterAccess cluster = new ClusterAccess();
@@ -43,11 +43,20 @@ final class ClusterDrain implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailure {
         BrokerHttp http = cluster.brokers().getFirst();
-        AtomicReference<CarriedShards> now =
-                new AtomicReference<>(
-                        http.post("/api/v1/brokers/" + broker + "/drain", CarriedShards.class));
+        CarriedShards carried = noWait ? begin(http, broker) : drain(http, broker, output);
+        output.print(carried, text(carried) + "\n");
+        return ExitCode.DONE;
+    }
+
+    private static CarriedShards begin(BrokerHttp http, int broker) throws CommandFailure {
+        return http.post("/api/v1/brokers/" + broker + "/drain", CarriedShards.class);
+    }
+
+    /// Returns when the broker carries nothing.
+    static CarriedShards drain(BrokerHttp http, int broker, Output output) throws CommandFailure {
+        AtomicReference<CarriedShards> now = new AtomicReference<>(begin(http, broker));
         try (ProgressLine _ = ProgressLine.onTerminal(output, () -> text(now.get()))) {
-            while (!noWait && !now.get().canStop()) {
+            while (!now.get().canStop()) {
                 if (!now.get().drained()) {
                     throw new CommandFailure(
                             "the broker was undrained meanwhile: broker=" + broker);
@@ -56,8 +65,7 @@ final class ClusterDrain implements Callable<Integer> {
                 now.set(http.get("/api/v1/brokers/" + broker + "/shards", CarriedShards.class));
             }
         }
-        output.print(now.get(), text(now.get()) + "\n");
-        return ExitCode.DONE;
+        return now.get();
     }
 
     private static String text(CarriedShards carried) {

@@ -156,5 +156,6 @@ class ClusterJsonTest {
                         List.of(new ClusterBalance.Move("t", 0, List.of(1, 2), List.of(3, 2))),
                         true));
         assertShape("cluster-drain", new CarriedShards(2, true, List.of(0, 3), false));
+        assertShape("cluster-replace", new ClusterReplace.Replaced(2, List.of(0, 3)));
     }
 }

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three brokers under load become four, then three again without the one that founded the cluster:
-/// nothing is lost. Prints how long partitions stood still.
+/// Three brokers become four, then three again without the one that founded the cluster: nothing is
+/// lost. Prints how long partitions stood still.
 @Tag("long")
 class ResizeIT {
     private static final int PARTITIONS = 6;
@@ -66,6 +66,40 @@ class ResizeIT {
             assertThat(admin.describeCluster().nodes().get(30, TimeUnit.SECONDS))
                     .extracting(node -> node.id())
                     .containsExactlyInAnyOrder(2, 3, 4);
+        }
+    }
+
+    @Test
+    void aNewBrokerTakesThePlaceOfADeadOne() throws Exception {
+        try (BrokerNodes nodes = BrokerNodes.in(folder, 3).start();
+                BrokerNode fourth = nodes.another(folder.resolve("broker-4"), 4);
+                SeededProducer producer =
+                        new SeededProducer(nodes.kafka(), 0, records, partitions())) {
+            String second = nodes.node(2).kafka();
+            Cluster.create(second, new NewTopic("t", PARTITIONS, (short) 3));
+            producer.sendAll(100);
+            fourth.start();
+            nodes.node(1).kill();
+
+            Awaitility.await()
+                    .alias("refused until the cluster knows that it is dead")
+                    .atMost(2, TimeUnit.MINUTES)
+                    .untilAsserted(() ->
+                            Cluster.json(
+                                    "cluster",
+                                    "replace",
+                                    "1",
+                                    "--bootstrap",
+                                    second,
+                                    "-o",
+                                    "json"));
+
+            Awaitility.await()
+                    .untilAsserted(() ->
+                            Cluster.json("cluster", "health", "--bootstrap", second, "-o", "json"));
+            nodes.node(2).kill();
+            producer.sendAll(100);
+            ReadBack.of(fourth.kafka(), records, partitions()).requireAll(producer);
         }
     }
 

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.varve.cli.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.varve.broker.http.AdminView.BrokerState;
+import io.varve.broker.http.AdminView.ClusterState;
+import io.varve.broker.http.AdminView.ShardState;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class ClusterReplaceTest {
+    @Test
+    void theShardsOfADeadBrokerMove() throws Exception {
+        ClusterState state = thirdIsDead(shard(1, 1, 2, 3), shard(2, 1, 2), shard(3, 3, 4, 1));
+
+        assertThat(ClusterReplace.shardsToMove(state, 3)).containsExactly(1, 3);
+    }
+
+    @Test
+    void aRunningBrokerIsRefused() {
+        assertThatThrownBy(() -> ClusterReplace.shardsToMove(thirdIsDead(shard(1, 1, 2, 3)), 2))
+                .hasMessageContaining("varve cluster drain 2");
+    }
+
+    @Test
+    void aShardWithoutAMajorityIsNamedInsteadOfWaitedFor() {
+        assertThatThrownBy(() -> ClusterReplace.shardsToMove(thirdIsDead(shard(5, 3, 4)), 3))
+                .hasMessageContaining("no majority")
+                .hasMessageContaining("shard=5, replicas=[3, 4], alive=[4]");
+    }
+
+    private static ShardState shard(int number, Integer... replicas) {
+        return new ShardState(number, replicas[0], 1, List.of(replicas), List.of(replicas));
+    }
+
+    private static ClusterState thirdIsDead(ShardState... shards) {
+        List<BrokerState> brokers =
+                IntStream.rangeClosed(1, 4)
+                        .mapToObj(node ->
+                                new BrokerState(
+                                        node, "b:9092", "b:9192", null, node != 3, 0, 0, false))
+                        .toList();
+        return new ClusterState(1, brokers, List.of(shards));
+    }
+}
