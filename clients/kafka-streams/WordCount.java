@@ -20,6 +20,7 @@ import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.streams.CloseOptions;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.kstream.Produced;
@@ -55,6 +56,10 @@ public final class WordCount {
                     streams(client, arguments[2], arguments.length > 3 ? arguments[3] : null)) {
                 streams.start();
                 awaitCounts(client, expected);
+                // Else the next life waits 45 s for this member's session to end.
+                streams.close(
+                        CloseOptions.groupMembershipOperation(
+                                CloseOptions.GroupMembershipOperation.LEAVE_GROUP));
             }
         }
         System.exit(0);
