@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param ends null until its index was read (a checkpoint names journals without their sections)
 /// @param verified it was read back whole, or the store verifies uploads, or a checkpoint that was
 ///   read back names it
-record JournalCover(JournalRef ref, @Nullable List<End> ends, boolean verified) {
+/// @param lost it is gone or damaged: `ends` says what it held at most
+record JournalCover(JournalRef ref, @Nullable List<End> ends, boolean verified, boolean lost) {
     /// Records of a partition in this journal end here; a section without records is not listed.
     record End(PartitionId partition, long endOffset) {}
 
@@ -26,7 +27,13 @@ record JournalCover(JournalRef ref, @Nullable List<End> ends, boolean verified) 
                         .filter(PackSection::hasRecords)
                         .map(section -> new End(section.partition(), section.endOffset()))
                         .toList(),
-                verified);
+                verified,
+                false);
+    }
+
+    /// As a checkpoint names it.
+    static JournalCover named(JournalRef ref) {
+        return new JournalCover(ref, null, true, false);
     }
 
     JournalCover withIndex(PackIndex index) {
@@ -34,7 +41,7 @@ record JournalCover(JournalRef ref, @Nullable List<End> ends, boolean verified) 
     }
 
     JournalCover asVerified() {
-        return new JournalCover(ref, ends, true);
+        return new JournalCover(ref, ends, true, lost);
     }
 
     OptionalLong endOf(PartitionId partition) {

@@ -93,8 +93,11 @@ final class SegmentSource {
             damage = e;
         }
         ByteBuffer journaled = readJournal(partition, offset, endOffset, maxBytes);
-        if (damage != null && !journaled.hasRemaining()) {
-            throw damage;
+        if (!journaled.hasRemaining()) {
+            shadow.forgetLosses();
+            if (damage != null) {
+                throw damage;
+            }
         }
         return journaled;
     }

@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -223,15 +224,38 @@ final class ShadowOpening {
                         .takeWhile(wanted)
                         .limit(context.readsAtOnce())
                         .toList();
-        List<PackIndex> indexes =
+        List<Optional<PackIndex>> indexes =
                 ParallelReads.map(
-                        context.readsAtOnce(),
-                        unknown,
-                        ref -> PackReader.open(context.store(), ref.key()));
+                        context.readsAtOnce(), unknown, ref -> indexOf(context.store(), ref));
         for (int i = 0; i < unknown.size(); i++) {
-            shadow.learn(unknown.get(i), indexes.get(i));
+            JournalRef ref = unknown.get(i);
+            indexes.get(i)
+                    .ifPresentOrElse(index -> shadow.learn(ref, index), () -> shadow.lose(ref));
         }
         return !unknown.isEmpty();
+    }
+
+    /// @return empty when it is gone, damaged, or another one than was named
+    private static Optional<PackIndex> indexOf(ObjectStore store, JournalRef ref)
+            throws ObjectStoreException {
+        String problem;
+        try {
+            PackIndex index = PackReader.open(store, ref.key());
+            PackFacts facts = index.facts();
+            if (facts.firstIndex() == ref.firstIndex()
+                    && facts.endIndex() == ref.endIndex()
+                    && index.objectBytes() == ref.bytes()) {
+                return Optional.of(index);
+            }
+            problem = "it is another one: facts=" + facts;
+        } catch (ObjectStoreException.NotFound | CorruptObjectException e) {
+            problem = e.getMessage();
+        }
+        LOG.error(
+                "a journal that the checkpoint names cannot be read, see `varve bucket repair`: key={}, error={}",
+                ref.key(),
+                problem);
+        return Optional.empty();
     }
 
     private static @Nullable String checkFollows(ShardSource source, ShardShadow shadow) {

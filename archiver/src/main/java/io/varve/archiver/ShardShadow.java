@@ -12,7 +12,6 @@ import io.varve.manifest.checkpoint.ShardCheckpoint.ClosedPartition;
 import io.varve.manifest.history.Break;
 import io.varve.manifest.history.ShardWalk;
 import io.varve.manifest.pack.ControlFact;
-import io.varve.manifest.pack.PackFacts;
 import io.varve.manifest.pack.PackIndex;
 import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.state.AbortedTxn;
@@ -71,9 +70,7 @@ final class ShardShadow {
         ShardShadow shadow =
                 new ShardShadow(
                         checkpoint.clusterId(), checkpoint.shard(), ShardWalk.from(checkpoint));
-        checkpoint
-                .journals()
-                .forEach(ref -> shadow.journals.add(new JournalCover(ref, null, true)));
+        checkpoint.journals().forEach(ref -> shadow.journals.add(JournalCover.named(ref)));
         checkpoint.doomed().forEach(object -> shadow.doomed.put(object.key(), object));
         shadow.metadata.restore(checkpoint.metadata());
         shadow.lastFrameTimeMs = checkpoint.lastFrameTimeMs();
@@ -143,7 +140,7 @@ final class ShardShadow {
                                     : new JournalCover.End(ledger.id(), end.endOffset());
                         })
                         .toList();
-        return new JournalCover(cover.ref(), ends, cover.verified());
+        return new JournalCover(cover.ref(), ends, cover.verified(), cover.lost());
     }
 
     /// Ends of all partitions that are open at the newest journal's end.
@@ -214,7 +211,7 @@ final class ShardShadow {
     Optional<JournalCover> journalOf(PartitionId partition, long offset) {
         return locked(() ->
                 journals.stream()
-                        .filter(cover -> cover.endOf(partition).orElse(0) > offset)
+                        .filter(cover -> !cover.lost() && cover.endOf(partition).orElse(0) > offset)
                         .findFirst());
     }
 
@@ -228,20 +225,33 @@ final class ShardShadow {
     }
 
     /// What the index of a journal says that a checkpoint named.
-    ///
-    /// @throws CorruptObjectException it is another one than was named
     void learn(JournalRef ref, PackIndex index) {
-        PackFacts facts = index.facts();
-        if (facts.firstIndex() != ref.firstIndex()
-                || facts.endIndex() != ref.endIndex()
-                || index.objectBytes() != ref.bytes()) {
-            throw new CorruptObjectException(
-                    "journal is another one than the checkpoint names: key="
-                            + ref.key()
-                            + ", facts="
-                            + facts);
-        }
         replaceJournal(ref, cover -> sharing(cover.withIndex(index)));
+    }
+
+    /// A journal that a checkpoint named cannot be read. It may have held any record that is
+    /// journaled, so checkpoints go on naming it until all of those are in segments.
+    void lose(JournalRef ref) {
+        replaceJournal(
+                ref,
+                _ -> {
+                    List<JournalCover.End> ends = new ArrayList<>();
+                    walk.partitions()
+                            .forEach((id, ledger) ->
+                                    ends.add(new JournalCover.End(id, ledger.highWatermark())));
+                    walk.closed().keySet().forEach(id -> ends.add(new JournalCover.End(id, 0)));
+                    return new JournalCover(ref, List.copyOf(ends), true, true);
+                });
+    }
+
+    /// Lost journals are looked for again: somebody may have put them back.
+    void forgetLosses() {
+        lock.lock();
+        try {
+            journals.replaceAll(cover -> cover.lost() ? JournalCover.named(cover.ref()) : cover);
+        } finally {
+            lock.unlock();
+        }
     }
 
     /// The oldest journal that was not read back.

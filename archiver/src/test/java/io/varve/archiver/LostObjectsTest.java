@@ -4,7 +4,10 @@ package io.varve.archiver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.manifest.PartitionId;
+import io.varve.manifest.ShardId;
 import io.varve.manifest.checkpoint.CheckpointStore;
+import io.varve.manifest.checkpoint.JournalRef;
+import io.varve.manifest.checkpoint.ShardCheckpoint;
 import io.varve.manifest.generation.ClusterFiles;
 import io.varve.manifest.generation.GenerationClaim;
 import io.varve.manifest.key.BucketKeys;
@@ -182,6 +185,63 @@ class LostObjectsTest {
 
         assertThat(world.manifest(orders).orElseThrow().archivedEnd()).isEqualTo(8);
         world.assertBucketHoldsEverything();
+    }
+
+    /// The next leader cannot know what it held.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLostJournalBelowTheCheckpointDoesNotHoldTheFloor(boolean deleted) throws Exception {
+        long before = world.checkpoint();
+        String lost = journals().get(1);
+        if (deleted) {
+            delete(lost);
+        } else {
+            damage(lost);
+        }
+        world.failOver();
+        world.tier.append(orders, 2, 100);
+        world.journal();
+
+        assertThat(world.checkpoint()).isGreaterThan(before);
+        assertThat(namedJournals()).as("while no segment has its records").contains(lost);
+
+        world.segment(orders);
+        world.tier.append(orders, 2, 100);
+        world.journal();
+        world.checkpoint();
+
+        assertThat(namedJournals()).doesNotContain(lost);
+        world.passMs(DAY_MS);
+        assertThat(journals()).doesNotContain(lost);
+        world.assertBucketHoldsEverything();
+    }
+
+    @Test
+    void aJournalThatSomebodyPutsBackGivesItsRecordsToASegment() throws Exception {
+        world.checkpoint();
+        ShardCheckpoint first = world.carriedOn(new ShardId(2, 3, 0));
+        var _ = CheckpointStore.put(world.memory, first);
+        String lost = journals().get(1);
+        byte[] backup = WholeObjects.read(world.memory, lost);
+        delete(lost);
+        ShardWorld restored = world.with(RecordedHotTier.restored(first, world.clock));
+        restored.journal();
+        restored.jobs.open().segments().ask(List.of(orders));
+        assertThat(restored.settle()).as("only the lost journal has the offset").isFalse();
+
+        world.memory.put(lost, ObjectBody.of(backup), PutMode.OVERWRITE);
+        restored.passMs(DAY_MS);
+
+        assertThat(restored.manifest(orders).orElseThrow().archivedEnd()).isEqualTo(8);
+    }
+
+    private List<String> namedJournals() throws Exception {
+        return CheckpointStore.newest(world.memory, world.tier.shard)
+                .orElseThrow()
+                .journals()
+                .stream()
+                .map(JournalRef::key)
+                .toList();
     }
 
     /// So that a rule of the store which deletes objects by their age does not take them.
