@@ -80,27 +80,27 @@ class ResizeIT {
             producer.sendAll(100);
             fourth.start();
             nodes.node(1).kill();
-
             Awaitility.await()
-                    .alias("refused until the cluster knows that it is dead")
                     .atMost(2, TimeUnit.MINUTES)
-                    .untilAsserted(() ->
-                            Cluster.json(
-                                    "cluster",
-                                    "replace",
-                                    "1",
-                                    "--bootstrap",
-                                    second,
-                                    "-o",
-                                    "json"));
+                    .ignoreExceptions()
+                    .until(() -> !ask(second, "brokers").at("/brokers/0/alive").asBoolean());
 
+            JsonNode replaced =
+                    Cluster.json("cluster", "replace", "1", "--bootstrap", second, "-o", "json");
+
+            assertThat(replaced.get("shards")).isNotEmpty();
             Awaitility.await()
+                    .atMost(1, TimeUnit.MINUTES)
                     .untilAsserted(() ->
-                            Cluster.json("cluster", "health", "--bootstrap", second, "-o", "json"));
+                            assertThat(ask(second, "health").get("brokers").asInt()).isEqualTo(3));
             nodes.node(2).kill();
             producer.sendAll(100);
             ReadBack.of(fourth.kafka(), records, partitions()).requireAll(producer);
         }
+    }
+
+    private static JsonNode ask(String bootstrap, String command) throws Exception {
+        return Cluster.json("cluster", command, "--bootstrap", bootstrap, "-o", "json");
     }
 
     private static long longestPauseMs(SeededProducer producer) {
