@@ -121,7 +121,7 @@ public final class RaftNode implements AutoCloseable {
 
     private Parameters parameters(Map<String, PeerHandler> handlers) {
         Parameters parameters = new Parameters();
-        PromptCommits.setBodies(parameters, bodySender);
+        RaftTransport.setBodies(parameters, bodySender);
         if (tls != null) {
             GrpcConfigKeys.Server.setTlsConf(parameters, tls.config());
         }

@@ -36,7 +36,7 @@ final class RatisProperties {
     static RaftProperties of(RaftSettings settings) {
         RaftProperties p = new RaftProperties();
         // The only transport with TLS, install notifications and ReadIndex.
-        RaftConfigKeys.Rpc.setType(p, new PromptCommits());
+        RaftConfigKeys.Rpc.setType(p, new RaftTransport());
         GrpcConfigKeys.Server.setHost(p, settings.host());
         GrpcConfigKeys.Server.setPort(p, settings.port());
         RaftServerConfigKeys.setStorageDir(p, List.of(settings.directory().toFile()));

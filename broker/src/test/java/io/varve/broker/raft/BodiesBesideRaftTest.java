@@ -35,6 +35,9 @@ class BodiesBesideRaftTest {
     private static final UUID GROUP = new UUID(1, 2);
     private static final int BODY_BYTES = 300_000;
 
+    /// Longer than an election timeout.
+    private static final long MISSED_MS = 1_500;
+
     @TempDir Path directory;
 
     private final List<KeptFrames> logs = new ArrayList<>();
@@ -45,6 +48,12 @@ class BodiesBesideRaftTest {
     private final Random random = new Random(18);
     private BodyRoad road = BodyRoad.GOOD;
     private final AtomicInteger sent = new AtomicInteger();
+
+    /// Addresses of followers: one for each body that a leader has for one.
+    private final Queue<String> offeredTo = new ConcurrentLinkedQueue<>();
+
+    /// How often leaders looked whether a follower can take more.
+    private final AtomicInteger looks = new AtomicInteger();
 
     /// What becomes of a body that a leader gives to its connection; returns what arrives.
     private interface BodyRoad {
@@ -62,12 +71,19 @@ class BodiesBesideRaftTest {
 
         @Override
         boolean send(String address, BodyPlace place, ByteString body) {
+            offeredTo.add(address);
             Optional<ByteString> arrives = road.travel(sent.get(), body);
             boolean taken = arrives.isEmpty() || super.send(address, place, arrives.get());
             if (taken) {
                 sent.incrementAndGet();
             }
             return taken;
+        }
+
+        @Override
+        boolean isBusy(String address) {
+            looks.incrementAndGet();
+            return super.isBusy(address);
         }
     }
 
@@ -166,6 +182,44 @@ class BodiesBesideRaftTest {
         assertAllHaveTheSame();
         submit(leader(), BODY_BYTES);
         assertAllHaveTheSame();
+    }
+
+    @Test
+    void aLeaderWithNothingToSendDoesNotSpinWhileAFollowerIsDown() throws Exception {
+        startThree();
+        int leader = leader();
+        awaitConnections(leader);
+        assertAllHaveTheSame();
+        looks.set(0);
+
+        stopUntilMissed((leader + 1) % 3, leader);
+
+        assertThat(looks.get()).isLessThan(1_000);
+    }
+
+    @Test
+    void aFollowerThatIsDownIsSentNoFrames() throws Exception {
+        startThree();
+        int leader = leader();
+        int away = (leader + 1) % 3;
+        awaitConnections(leader);
+        stopUntilMissed(away, leader);
+        offeredTo.clear();
+
+        for (int i = 0; i < 10; i++) {
+            submit(leader, BODY_BYTES);
+        }
+
+        assertThat(offeredTo).isNotEmpty().doesNotContain("127.0.0.1:" + members.get(away).port());
+    }
+
+    private void stopUntilMissed(int follower, int leader) throws IOException {
+        nodes.get(follower).close();
+        Awaitility.await()
+                .atMost(30, TimeUnit.SECONDS)
+                .until(() ->
+                        groups.get(leader).followers().stream()
+                                .anyMatch(each -> each.silentMs() > MISSED_MS));
     }
 
     @Test
