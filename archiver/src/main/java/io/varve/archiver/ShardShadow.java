@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /// The shard's state at the end of the newest journal. It is built from the journals' indexes, so
 /// the leader that wrote them, the next leader and a restore get the same state. It also knows
@@ -246,12 +247,7 @@ final class ShardShadow {
 
     /// Lost journals are looked for again: somebody may have put them back.
     void forgetLosses() {
-        lock.lock();
-        try {
-            journals.replaceAll(cover -> cover.lost() ? JournalCover.named(cover.ref()) : cover);
-        } finally {
-            lock.unlock();
-        }
+        replaceJournals(cover -> cover.lost() ? JournalCover.named(cover.ref()) : cover);
     }
 
     /// The oldest journal that was not read back.
@@ -289,11 +285,14 @@ final class ShardShadow {
         replaceJournal(ref, JournalCover::asVerified);
     }
 
-    private void replaceJournal(
-            JournalRef ref, java.util.function.UnaryOperator<JournalCover> change) {
+    private void replaceJournal(JournalRef ref, UnaryOperator<JournalCover> change) {
+        replaceJournals(cover -> cover.ref().equals(ref) ? change.apply(cover) : cover);
+    }
+
+    private void replaceJournals(UnaryOperator<JournalCover> change) {
         lock.lock();
         try {
-            journals.replaceAll(cover -> cover.ref().equals(ref) ? change.apply(cover) : cover);
+            journals.replaceAll(change);
         } finally {
             lock.unlock();
         }
