@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.cli.cluster;
 
-import io.varve.broker.http.AdminView.BrokerState;
 import io.varve.broker.http.AdminView.ClusterState;
 import io.varve.broker.http.AdminView.ShardState;
 import io.varve.cli.shell.BrokerHttp;
@@ -10,8 +9,8 @@ import io.varve.cli.shell.CommandFailure;
 import io.varve.cli.shell.ExitCode;
 import io.varve.cli.shell.Output;
 import io.varve.cli.shell.ProgressLine;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.Admin;
@@ -48,7 +47,7 @@ final class ClusterReplace implements Callable<Integer> {
                     shardsToMove(http.get(ClusterStates.PATH, ClusterState.class), broker);
             ClusterDrain.drain(http, broker, output);
             try (ProgressLine _ = ProgressLine.onTerminal(output, () -> "new replicas catch up")) {
-                while (!caughtUp(http.get(ClusterStates.PATH, ClusterState.class))) {
+                while (!caughtUp(http.get(ClusterStates.PATH, ClusterState.class), shards)) {
                     LockSupport.parkNanos(ClusterDrain.LOOK.toNanos());
                 }
             }
@@ -62,8 +61,7 @@ final class ClusterReplace implements Callable<Integer> {
 
     /// @throws CommandFailure the broker runs, or a shard cannot do without it
     static List<Integer> shardsToMove(ClusterState state, int broker) throws CommandFailure {
-        List<Integer> alive = alive(state);
-        if (alive.contains(broker)) {
+        if (ClusterDrain.alive(state).contains(broker)) {
             throw new CommandFailure(
                     "the broker is running, or was a moment ago: broker="
                             + broker
@@ -71,41 +69,24 @@ final class ClusterReplace implements Callable<Integer> {
                             + broker
                             + "`");
         }
-        List<Integer> shards = new ArrayList<>();
-        for (ShardState shard : state.shards()) {
-            if (!shard.replicas().contains(broker)) {
-                continue;
-            }
-            List<Integer> left = shard.replicas().stream().filter(alive::contains).toList();
-            if (2 * left.size() <= shard.replicas().size()) {
-                throw new CommandFailure(
-                        "a shard has no majority, so its replicas cannot move: shard="
-                                + shard.shard()
-                                + ", replicas="
-                                + shard.replicas()
-                                + ", alive="
-                                + left
-                                + "; start its brokers again, or see 'A majority of disks is lost' in docs/operations.md");
-            }
-            shards.add(shard.shard());
+        Optional<String> stuck = ClusterDrain.withoutMajority(state, broker);
+        if (stuck.isPresent()) {
+            throw new CommandFailure(stuck.get());
         }
-        return shards;
+        return state.shards().stream()
+                .filter(shard -> shard.replicas().contains(broker))
+                .map(ShardState::shard)
+                .toList();
     }
 
-    private static boolean caughtUp(ClusterState state) {
-        List<Integer> alive = alive(state);
+    /// Whether the live replicas of these shards are in sync.
+    static boolean caughtUp(ClusterState state, List<Integer> moved) {
+        List<Integer> alive = ClusterDrain.alive(state);
         return state.shards().stream()
-                .filter(shard -> shard.leader() >= 0)
+                .filter(shard -> shard.leader() >= 0 && moved.contains(shard.shard()))
                 .allMatch(shard ->
                         shard.replicas().stream()
                                 .filter(alive::contains)
                                 .allMatch(shard.inSync()::contains));
-    }
-
-    private static List<Integer> alive(ClusterState state) {
-        return state.brokers().stream()
-                .filter(BrokerState::alive)
-                .map(BrokerState::nodeId)
-                .toList();
     }
 }

@@ -32,6 +32,15 @@ class ClusterReplaceTest {
                 .hasMessageContaining("shard=5, replicas=[3, 4], alive=[4]");
     }
 
+    @Test
+    void onlyTheShardsThatMovedAreWaitedFor() {
+        ShardState lagging = new ShardState(2, 1, 1, List.of(1, 2, 4), List.of(1, 2));
+        ClusterState state = thirdIsDead(shard(1, 1, 2, 4), lagging);
+
+        assertThat(ClusterReplace.caughtUp(state, List.of(1))).isTrue();
+        assertThat(ClusterReplace.caughtUp(state, List.of(1, 2))).isFalse();
+    }
+
     private static ShardState shard(int number, Integer... replicas) {
         return new ShardState(number, replicas[0], 1, List.of(replicas), List.of(replicas));
     }
