@@ -24,8 +24,8 @@ record Accident(String object, Fate fate) {
         ON_DISK,
         /// Others tell the same: nobody misses it.
         DOUBLE,
-        /// Others tell the same. The audit misses it, and a repair writes it again, if the shard
-        /// had already named it.
+        /// Nobody misses it until the shard has named it. From then on the audit does, and a
+        /// restore too once the journals of its records are given up. A repair writes it again.
         NAMED_LATER
     }
 
@@ -82,9 +82,13 @@ record Accident(String object, Fate fate) {
                 says(bucket, "bucket repair", 0, "nothing is missing or damaged");
             }
             case NAMED_LATER -> {
-                says(bucket, "recover plan --cluster", 0, "lost: nothing");
-                if (run(bucket, "audit").exitCode() != 0) {
+                if (run(bucket, "audit").exitCode() == 0) {
+                    says(bucket, "recover plan --cluster", 0, "lost: nothing");
+                } else {
                     says(bucket, "audit", 1, key);
+                    if (run(bucket, "recover plan --cluster").exitCode() != 0) {
+                        isRefused(bucket, key);
+                    }
                     isRepaired(bucket, key);
                 }
             }
