@@ -5,6 +5,7 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMetho
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectUniqueId;
 
 import java.io.IOException;
+import java.io.PrintStream;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +43,9 @@ import org.junit.platform.launcher.core.LauncherFactory;
 final class RunTests implements TestExecutionListener {
     private static final int SHOWN = 300;
     private static final int MINUTES_MAX = 4;
+
+    /// What the tests print goes to the log: it would run into the lines of results.
+    private static final PrintStream RESULTS = System.out;
 
     private final Map<Pattern, String> reasons;
     private final Map<Pattern, String> leftOut;
@@ -82,16 +86,17 @@ final class RunTests implements TestExecutionListener {
         }
         String name = method.getJavaClass().getSimpleName() + "." + method.getMethodName();
         Optional<String> reason = reasonFor(name, leftOut);
-        reason.ifPresent(why -> System.out.println("not run " + name + ": " + why));
+        reason.ifPresent(why -> RESULTS.println("not run " + name + ": " + why));
         return FilterResult.includedIf(reason.isEmpty());
     }
 
     public static void main(String[] arguments) throws Exception {
+        System.setOut(System.err);
         RunTests tests = new RunTests(Path.of(arguments[0]), Path.of(arguments[1]));
         tests.run(select(arguments[2]));
         List<String> again = new ArrayList<>(tests.failures.keySet());
         if (!again.isEmpty()) {
-            System.out.println("again: " + again.size());
+            RESULTS.println("again: " + again.size());
             tests.failures.clear();
             tests.run(again.stream().map(id -> selectUniqueId(id)).toList());
         }
@@ -161,7 +166,7 @@ final class RunTests implements TestExecutionListener {
         Optional<String> reason = reasonFor(line, reasons);
         if (reason.isPresent()) {
             known++;
-            System.out.println("known   " + name[0] + "." + name[1] + ": " + reason.get());
+            RESULTS.println("known   " + name[0] + "." + name[1] + ": " + reason.get());
         } else {
             failures.put(test.getUniqueId(), line);
             System.err.println("FAILED  " + line);
@@ -196,8 +201,8 @@ final class RunTests implements TestExecutionListener {
     }
 
     private boolean report(String test) {
-        failures.values().forEach(line -> System.out.println("FAILED  " + line));
-        System.out.printf(
+        failures.values().forEach(line -> RESULTS.println("FAILED  " + line));
+        RESULTS.printf(
                 "%s passed=%d known=%d failed=%d%n", test, passed, known, failures.size());
         return failures.isEmpty();
     }
