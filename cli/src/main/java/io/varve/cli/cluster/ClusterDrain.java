@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.cli.cluster;
 
-import io.varve.broker.http.AdminView.BrokerState;
 import io.varve.broker.http.AdminView.CarriedShards;
 import io.varve.broker.http.AdminView.ClusterState;
-import io.varve.broker.http.AdminView.ShardState;
 import io.varve.cli.shell.BrokerHttp;
 import io.varve.cli.shell.ClusterAccess;
 import io.varve.cli.shell.CommandFailure;
@@ -12,8 +10,6 @@ import io.varve.cli.shell.ExitCode;
 import io.varve.cli.shell.Output;
 import io.varve.cli.shell.ProgressLine;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -48,37 +44,11 @@ final class ClusterDrain implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailure {
         BrokerHttp http = cluster.brokers().getFirst();
-        withoutMajority(http.get(ClusterStates.PATH, ClusterState.class), broker)
+        ClusterStates.withoutMajority(http.get(ClusterStates.PATH, ClusterState.class), broker)
                 .ifPresent(output::say);
         CarriedShards carried = noWait ? begin(http, broker) : drain(http, broker, output);
         output.print(carried, text(carried) + "\n");
         return ExitCode.DONE;
-    }
-
-    /// Names a shard of the broker that cannot move until more of its brokers run.
-    static Optional<String> withoutMajority(ClusterState state, int broker) {
-        List<Integer> alive = alive(state);
-        for (ShardState shard : state.shards()) {
-            List<Integer> left = shard.replicas().stream().filter(alive::contains).toList();
-            if (shard.replicas().contains(broker) && 2 * left.size() <= shard.replicas().size()) {
-                return Optional.of(
-                        "a shard has no majority, so its replicas cannot move: shard="
-                                + shard.shard()
-                                + ", replicas="
-                                + shard.replicas()
-                                + ", alive="
-                                + left
-                                + "; start its brokers again, or see 'A majority of disks is lost' in docs/operations.md");
-            }
-        }
-        return Optional.empty();
-    }
-
-    static List<Integer> alive(ClusterState state) {
-        return state.brokers().stream()
-                .filter(BrokerState::alive)
-                .map(BrokerState::nodeId)
-                .toList();
     }
 
     private static CarriedShards begin(BrokerHttp http, int broker) throws CommandFailure {

@@ -61,7 +61,7 @@ final class ClusterReplace implements Callable<Integer> {
 
     /// @throws CommandFailure the broker runs, or a shard cannot do without it
     static List<Integer> shardsToMove(ClusterState state, int broker) throws CommandFailure {
-        if (ClusterDrain.alive(state).contains(broker)) {
+        if (ClusterStates.alive(state).contains(broker)) {
             throw new CommandFailure(
                     "the broker is running, or was a moment ago: broker="
                             + broker
@@ -69,7 +69,7 @@ final class ClusterReplace implements Callable<Integer> {
                             + broker
                             + "`");
         }
-        Optional<String> stuck = ClusterDrain.withoutMajority(state, broker);
+        Optional<String> stuck = ClusterStates.withoutMajority(state, broker);
         if (stuck.isPresent()) {
             throw new CommandFailure(stuck.get());
         }
@@ -81,7 +81,7 @@ final class ClusterReplace implements Callable<Integer> {
 
     /// Whether the live replicas of these shards are in sync.
     static boolean caughtUp(ClusterState state, List<Integer> moved) {
-        List<Integer> alive = ClusterDrain.alive(state);
+        List<Integer> alive = ClusterStates.alive(state);
         return state.shards().stream()
                 .filter(shard -> shard.leader() >= 0 && moved.contains(shard.shard()))
                 .allMatch(shard ->
