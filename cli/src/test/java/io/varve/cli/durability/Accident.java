@@ -3,6 +3,8 @@ package io.varve.cli.durability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.cli.Run;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,6 +61,7 @@ record Accident(String object, Fate fate) {
 
     /// Happens to a bucket, which is restored in the end if that is possible.
     void isTold(Path bucket) throws IOException {
+        List<String> ends = restoredEnds(bucket);
         String key = happen(bucket);
         switch (fate) {
             case SPARE -> {
@@ -86,14 +89,26 @@ record Accident(String object, Fate fate) {
                     says(bucket, "recover plan --cluster", 0, "lost: nothing");
                 } else {
                     says(bucket, "audit", 1, key);
-                    if (run(bucket, "recover plan --cluster").exitCode() != 0) {
+                    if (run(bucket, "recover plan --cluster").exitCode() == 0) {
+                        assertThat(restoredEnds(bucket)).as("without %s", key).isEqualTo(ends);
+                    } else {
                         isRefused(bucket, key);
                     }
                     isRepaired(bucket, key);
                 }
             }
         }
+        assertThat(restoredEnds(bucket)).as("after the loss of %s", key).isEqualTo(ends);
         says(bucket, "recover run --cluster --yes --force", 0, "lost: nothing");
+    }
+
+    /// Where each partition would end after a restore.
+    private static List<String> restoredEnds(Path bucket) throws IOException {
+        JsonNode plan =
+                new ObjectMapper().readTree(run(bucket, "recover plan --cluster -o json").out());
+        List<String> ends = plan.get("topics").findValuesAsText("endOffset");
+        assertThat(ends).isNotEmpty();
+        return ends;
     }
 
     private static void isRefused(Path bucket, String key) {
