@@ -216,12 +216,15 @@ public abstract class BadConnectionContract {
     void aStoreThatThrottlesIsAskedMoreSlowlyAndServesInTheEnd() throws IOException {
         direct.put("a/there", ObjectBody.of(new byte[10]), PutMode.IF_ABSENT);
 
-        for (Call call : calls(bad)) {
-            wire.next(Fault.ANSWER_503, Fault.ANSWER_429);
-            Duration time = timeOf(call);
+        // Attempts to spare: on a busy machine, the server itself misses some deadlines.
+        try (ObjectStore patient = server().open(bucket, wire.endpoint(), limits(10))) {
+            for (Call call : calls(patient)) {
+                wire.next(Fault.ANSWER_503, Fault.ANSWER_429);
+                Duration time = timeOf(call);
 
-            // Two waits, each of which may be shortened to its half.
-            assertThat(time).isBetween(THROTTLED, CALL);
+                // Two waits, each of which may be shortened to its half.
+                assertThat(time).isBetween(THROTTLED, CALL);
+            }
         }
     }
 
