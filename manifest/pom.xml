@@ -36,6 +36,10 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-server-common</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.xerial.snappy</groupId>
+      <artifactId>snappy-java</artifactId>
+    </dependency>
     <!-- Kafka's own producer state and epochs: the oracle of the ledger's tests. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>

@@ -214,6 +214,7 @@ public final class RecoveryVerify {
         if (batch.isControl()) {
             return true;
         }
+        Batches.verifyRecords(batch);
         for (Record record : Batches.records(batch.bytes()).records()) {
             if (record.offset() < from || !theirs.isExpected(record.offset())) {
                 continue;

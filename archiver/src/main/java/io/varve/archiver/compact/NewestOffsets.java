@@ -3,6 +3,7 @@ package io.varve.archiver.compact;
 
 import io.varve.manifest.batch.BatchHeader;
 import io.varve.manifest.batch.Batches;
+import io.varve.manifest.batch.CorruptBatchException;
 import io.varve.manifest.state.AbortedTxn;
 import java.nio.ByteBuffer;
 import java.security.DigestException;
@@ -57,7 +58,9 @@ public final class NewestOffsets {
     /// Takes in the keys of the next batch. Those of aborted transactions do not count.
     ///
     /// @return false when they do not fit: this batch and all behind it wait for the next pass
+    /// @throws CorruptBatchException its records cannot be read
     public boolean add(BatchHeader batch) {
+        Batches.verifyRecords(batch);
         if (!hasRoomFor(batch.recordCount())) {
             return false;
         }

@@ -3,9 +3,11 @@ package io.varve.archiver.compact;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.manifest.batch.BatchHeader;
 import io.varve.manifest.batch.Batches;
+import io.varve.manifest.batch.CorruptBatchException;
 import io.varve.manifest.state.AbortedTxn;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -18,6 +20,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
@@ -201,6 +204,23 @@ class BatchCompactorTest {
         assertThat(compactor.compact(transactional(0, "a"))).isEmpty();
         assertThat(compactor.compact(marker(1, ControlRecordType.ABORT))).isEmpty();
         assertThat(compactor.compact(transactional(2, "a"))).isPresent();
+    }
+
+    /// Stored unread before its topic became a compacted one.
+    @Test
+    void aCompressedBatchThatClaimsMoreRecordsThanItHasIsDamage() {
+        ByteBuffer bytes =
+                MemoryRecords.withRecords(
+                                Compression.gzip().build(),
+                                new SimpleRecord(1, new byte[1], new byte[1]))
+                        .buffer();
+        bytes.putInt(DefaultRecordBatch.LAST_OFFSET_DELTA_OFFSET, 2_000_000_000)
+                .putInt(DefaultRecordBatch.RECORDS_COUNT_OFFSET, 2_000_000_000);
+        NewestOffsets newest = new NewestOffsets(0, 100, 1 << 20);
+
+        assertThatThrownBy(() -> newest.add(BatchHeader.at(bytes, 0)))
+                .isInstanceOf(CorruptBatchException.class)
+                .hasMessageContaining("baseOffset=0");
     }
 
     @Test

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.cold;
 
+import io.varve.manifest.batch.BatchHeader;
 import io.varve.manifest.batch.Batches;
+import io.varve.manifest.batch.RecordCursor;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.TimestampType;
 
 /// Finds records by time inside batches, as Kafka does. Stateless.
 public final class RecordsByTime {
@@ -16,19 +17,19 @@ public final class RecordsByTime {
     /// @throws org.apache.kafka.common.KafkaException the records cannot be decoded
     public static Optional<TimedOffset> first(
             ByteBuffer batches, long from, long to, long timestampMs) {
-        for (RecordBatch batch : Batches.records(batches).batches()) {
-            if (batch.maxTimestamp() < timestampMs || batch.lastOffset() < from) {
+        for (BatchHeader batch : Batches.in(batches)) {
+            if (batch.maxTimestampMs() < timestampMs || batch.lastOffset() < from) {
                 continue;
             }
-            for (Record record : batch) {
-                if (record.offset() >= from
-                        && record.offset() < to
-                        && record.timestamp() >= timestampMs) {
-                    return Optional.of(
-                            new TimedOffset(
-                                    record.timestamp(),
-                                    record.offset(),
-                                    batch.partitionLeaderEpoch()));
+            boolean hasBrokersTime = batch.timestampType() == TimestampType.LOG_APPEND_TIME;
+            try (RecordCursor record = new RecordCursor(batch)) {
+                while (record.next()) {
+                    long offset = batch.baseOffset() + record.offsetDelta();
+                    long timeMs = hasBrokersTime ? batch.maxTimestampMs() : record.createTimeMs();
+                    if (offset >= from && offset < to && timeMs >= timestampMs) {
+                        return Optional.of(
+                                new TimedOffset(timeMs, offset, batch.partitionLeaderEpoch()));
+                    }
                 }
             }
         }

@@ -11,7 +11,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.CompressionType;
@@ -29,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 ///   its records; here a producer that lies about the count inside its own compressed batch hurts
 ///   the readers of that batch and nobody else, because offsets come from the header, and
 ///   decompressing would cost more than everything else on the write path.
-/// - **another codec asked for, keys required, or a timestamp out of range or missing**: Kafka's
-///   own LogValidator, which decompresses and rewrites.
+/// - **compressed, and another codec is asked for, keys are required, or the largest timestamp is
+///   out of range or missing**: decompressed and walked too.
 ///
 /// Thread-safe.
 public final class BatchCheck {
@@ -80,32 +79,40 @@ public final class BatchCheck {
                 return bad;
             }
         }
-        BatchHeader first = good.checked().getFirst().header();
         long nowMs = clock.millis();
-        if (request.origin() == Origin.CLIENT
-                && (BatchConversion.needed(request.rules(), first)
-                        || isLateWithin(first, request.rules(), nowMs)
-                        || lacksLargestTimestamp(first))) {
-            TopicPartition partition =
-                    new TopicPartition(topicNames.apply(request.id()), request.id().partition());
-            Result converted = BatchConversion.convert(request, partition, batches, first, nowMs);
-            return converted instanceof Result.Good rewritten
-                    ? sized(request, rewritten)
-                    : converted;
+        List<Checked> walked = new ArrayList<>(good.checked().size());
+        for (Checked batch : good.checked()) {
+            if (!isWalked(request, batch.header(), nowMs)) {
+                walked.add(batch);
+                continue;
+            }
+            RecordWalk walk = new RecordWalk(request, () -> nameOf(request.id()), nowMs);
+            Result.Bad bad = walk.check(batch.header());
+            if (bad != null) {
+                return bad;
+            }
+            walked.add(new Checked(batch.header(), walk.maxTimestampMs()));
         }
-        return RecordWalk.check(request, good, nowMs);
+        return BatchConversion.needed(request, walked.getFirst().header())
+                ? BatchConversion.convert(request.rules(), walked.getFirst(), bytesMax(request))
+                : new Result.Good(batches, walked);
     }
 
-    /// Whether a compressed batch is to be looked into, so that its producer hears which records
-    /// are to blame.
-    private static boolean isLateWithin(BatchHeader batch, AppendRules rules, long nowMs) {
-        return batch.compressionId() != 0 && !mayStore(rules, batch.maxTimestampMs(), nowMs);
+    private String nameOf(PartitionId id) {
+        return topicNames.apply(id) + "-" + id.partition();
     }
 
-    /// Sarama up to 1.45.0 leaves it out. Retention and look-ups by time need it, and only the
-    /// records of a compressed batch can tell it.
-    private static boolean lacksLargestTimestamp(BatchHeader batch) {
-        return batch.compressionId() != 0 && batch.maxTimestampMs() == RecordBatch.NO_TIMESTAMP;
+    /// Sarama up to 1.45.0 leaves the largest timestamp out; retention and look-ups by time need
+    /// it. When it is out of range, the producer is told which records are to blame.
+    private static boolean isWalked(AppendRequest request, BatchHeader batch, long nowMs) {
+        if (batch.compressionId() == 0) {
+            return true;
+        }
+        return request.origin() == Origin.CLIENT
+                && (request.rules().keysRequired()
+                        || BatchConversion.needed(request, batch)
+                        || batch.maxTimestampMs() == RecordBatch.NO_TIMESTAMP
+                        || !mayStore(request.rules(), batch.maxTimestampMs(), nowMs));
     }
 
     private Result shape(AppendRequest request, ByteBuffer batches) {
@@ -142,11 +149,14 @@ public final class BatchCheck {
         return sized(request, new Result.Good(batches, checked));
     }
 
+    private int bytesMax(AppendRequest request) {
+        return request.origin() == Origin.CLIENT
+                ? Math.min(request.rules().maxMessageBytes(), batchBytesMax)
+                : batchBytesMax;
+    }
+
     private Result sized(AppendRequest request, Result.Good good) {
-        int max =
-                request.origin() == Origin.CLIENT
-                        ? Math.min(request.rules().maxMessageBytes(), batchBytesMax)
-                        : batchBytesMax;
+        int max = bytesMax(request);
         for (Checked batch : good.checked()) {
             if (batch.header().sizeInBytes() > max) {
                 return tooLarge(batch.header().sizeInBytes(), max);
@@ -158,7 +168,7 @@ public final class BatchCheck {
                 : good;
     }
 
-    private static Result.Bad tooLarge(int bytes, int max) {
+    static Result.Bad tooLarge(int bytes, int max) {
         return new Result.Bad(
                 Errors.MESSAGE_TOO_LARGE, "batch is too large: bytes=" + bytes + ", max=" + max);
     }

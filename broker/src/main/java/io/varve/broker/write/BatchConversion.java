@@ -1,154 +1,81 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.write;
 
-import io.varve.broker.write.AppendOutcome.RecordFault;
+import static java.util.Objects.requireNonNull;
+
 import io.varve.broker.write.BatchCheck.Checked;
 import io.varve.broker.write.BatchCheck.Result;
 import io.varve.manifest.batch.BatchHeader;
+import io.varve.manifest.batch.Batches;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.function.Supplier;
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.BufferSupplier;
-import org.apache.kafka.common.utils.PrimitiveRef;
-import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.storage.internals.log.AppendOrigin;
-import org.apache.kafka.storage.internals.log.LogValidator;
-import org.apache.kafka.storage.internals.log.RecordValidationException;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.common.utils.CloseableIterator;
 
-/// Kafka's LogValidator, for batches that must be looked into or stored in another codec. Works on
-/// a copy. Thread-safe.
+/// Writes a producer's batch anew in the codec that its topic asks for, one record at a time.
+/// Stateless.
 final class BatchConversion {
-    private static final LogValidator.MetricsRecorder UNCOUNTED =
-            new LogValidator.MetricsRecorder() {
-                @Override
-                public void recordInvalidMagic() {}
-
-                @Override
-                public void recordInvalidOffset() {}
-
-                @Override
-                public void recordInvalidSequence() {}
-
-                @Override
-                public void recordInvalidChecksums() {}
-
-                @Override
-                public void recordNoKeyCompactedTopic() {}
-            };
-
     private BatchConversion() {}
 
-    static boolean needed(AppendRules rules, BatchHeader batch) {
-        Compression target = rules.compression();
-        return rules.keysRequired()
-                || (target != null && target.type().id != batch.compressionId());
+    static boolean needed(AppendRequest request, BatchHeader batch) {
+        Compression target = request.rules().compression();
+        return request.origin() == Origin.CLIENT
+                && target != null
+                && target.type().id != batch.compressionId();
     }
 
-    static Result convert(
-            AppendRequest request,
-            TopicPartition partition,
-            ByteBuffer batches,
-            BatchHeader batch,
-            long nowMs) {
-        ByteBuffer copy =
-                ByteBuffer.allocate(batches.limit()).put(batches.duplicate().rewind()).flip();
-        AppendRules rules = request.rules();
-        CompressionType source = CompressionType.forId(batch.compressionId());
-        Compression target = rules.compression();
-        try {
-            MemoryRecords validated = validate(partition, copy, rules, source, target, nowMs);
-            ByteBuffer bytes = validated.buffer().slice();
-            BatchHeader rewritten = BatchHeader.at(bytes, 0);
-            return new Result.Good(
-                    bytes, List.of(new Checked(rewritten, rewritten.maxTimestampMs())));
-        } catch (RecordValidationException e) {
-            return new Result.Bad(
-                    Errors.forException(e.invalidException()),
-                    String.valueOf(e.invalidException().getMessage()),
-                    faults(e));
-        } catch (KafkaException e) {
-            if (isOurs(e)) {
-                throw e;
-            }
-            Errors error = Errors.forException(e);
-            return new Result.Bad(
-                    error == Errors.UNKNOWN_SERVER_ERROR ? Errors.CORRUPT_MESSAGE : error,
-                    String.valueOf(e.getMessage()));
-        }
-    }
-
-    /// Whether the codec failed and not the batch: Kafka wraps what keeps a native library from
-    /// being loaded.
-    private static boolean isOurs(KafkaException failure) {
-        Throwable cause = failure;
-        while (cause != null && !(cause instanceof Error)) {
-            cause = cause.getCause();
-        }
-        return cause != null;
-    }
-
-    /// Kafka's verdict on batches, and what it would store. Writes to the batches.
-    ///
-    /// @throws RecordValidationException, KafkaException they must not be stored
-    static MemoryRecords validate(
-            TopicPartition partition,
-            ByteBuffer batches,
-            AppendRules rules,
-            CompressionType source,
-            @Nullable Compression target,
-            long nowMs) {
-        return new LogValidator(
-                        MemoryRecords.readableRecords(batches),
-                        partition,
-                        new FrozenTime(nowMs),
-                        source,
-                        target == null ? Compression.of(source).build() : target,
-                        rules.keysRequired(),
+    /// @param batch has passed a [RecordWalk]: Kafka's iterator trusts the sizes in it
+    /// @param bytesMax of the new batch
+    static Result convert(AppendRules rules, Checked batch, int bytesMax) {
+        BatchHeader header = batch.header();
+        MemoryRecordsBuilder builder =
+                MemoryRecords.builder(
+                        ByteBuffer.allocate(header.sizeInBytes()),
                         BatchHeader.MAGIC,
-                        rules.timestampType(),
-                        rules.timestampBeforeMaxMs(),
-                        rules.timestampAfterMaxMs(),
+                        requireNonNull(rules.compression()),
+                        TimestampType.CREATE_TIME,
                         0,
-                        AppendOrigin.CLIENT)
-                .validateMessagesAndAssignOffsets(
-                        PrimitiveRef.ofLong(0), UNCOUNTED, BufferSupplier.NO_CACHING)
-                .validatedRecords();
+                        RecordBatch.NO_TIMESTAMP,
+                        header.producerId(),
+                        header.producerEpoch(),
+                        header.baseSequence(),
+                        header.isTransactional(),
+                        RecordBatch.NO_PARTITION_LEADER_EPOCH);
+        try (CloseableIterator<Record> records = recordsOf(batch)) {
+            for (long offset = 0; records.hasNext(); offset++) {
+                builder.appendWithOffset(offset, records.next());
+                if (builder.buffer().position() > bytesMax) {
+                    return BatchCheck.tooLarge(builder.buffer().position(), bytesMax);
+                }
+            }
+            ByteBuffer bytes = builder.build().buffer().slice();
+            Checked converted = new Checked(BatchHeader.at(bytes, 0), batch.maxTimestampMs());
+            return bytes.limit() > bytesMax
+                    ? BatchCheck.tooLarge(bytes.limit(), bytesMax)
+                    : new Result.Good(bytes, List.of(converted));
+        } catch (IllegalArgumentException e) {
+            // The builder refuses negative timestamps, and a transaction without a producer.
+            return new Result.Bad(Errors.INVALID_RECORD, String.valueOf(e.getMessage()));
+        } finally {
+            builder.closeForRecordAppends(); // frees the native memory of the codec
+        }
     }
 
-    private static List<RecordFault> faults(RecordValidationException e) {
-        return e.recordErrors().stream()
-                .limit(RecordWalk.FAULTS_MAX)
-                .map(error -> new RecordFault(error.batchIndex, String.valueOf(error.message)))
-                .toList();
-    }
-
-    /// The moment of the append, as Kafka's code wants to be told.
-    private record FrozenTime(long nowMs) implements Time {
-        @Override
-        public long milliseconds() {
-            return nowMs;
+    /// With the timestamps that were checked: those of the records, whatever the header says.
+    private static CloseableIterator<Record> recordsOf(Checked batch) {
+        ByteBuffer bytes = batch.header().bytes();
+        if (batch.header().timestampType() != TimestampType.CREATE_TIME) {
+            bytes = ByteBuffer.allocate(bytes.limit()).put(bytes).flip();
+            BatchHeader.at(bytes, 0)
+                    .setMaxTimestamp(TimestampType.CREATE_TIME, batch.maxTimestampMs());
         }
-
-        @Override
-        public long nanoseconds() {
-            return nowMs * 1_000_000;
-        }
-
-        @Override
-        public void sleep(long ms) {
-            throw new UnsupportedOperationException("cannot sleep here: ms=" + ms);
-        }
-
-        @Override
-        public void waitObject(Object object, Supplier<Boolean> condition, long deadlineMs) {
-            throw new UnsupportedOperationException("cannot sleep here: deadlineMs=" + deadlineMs);
-        }
+        return Batches.records(bytes).firstBatch().streamingIterator(BufferSupplier.NO_CACHING);
     }
 }

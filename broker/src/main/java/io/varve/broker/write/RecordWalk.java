@@ -2,156 +2,124 @@
 package io.varve.broker.write;
 
 import io.varve.broker.write.AppendOutcome.RecordFault;
-import io.varve.broker.write.BatchCheck.Checked;
 import io.varve.broker.write.BatchCheck.Result;
 import io.varve.manifest.batch.BatchHeader;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
+import io.varve.manifest.batch.RecordCursor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.utils.ByteUtils;
+import org.apache.kafka.common.requests.ProduceResponse.RecordError;
 import org.jspecify.annotations.Nullable;
 
-/// Walks the records of uncompressed batches without decoding them: whether each one's fields add
-/// up to its length, its offset delta and its timestamp. What Kafka's own classes could not read
-/// must not get in: it would stop every consumer of the partition. Pure.
+/// Holds the records of one batch to the rules of their topic, with the answers of Kafka's
+/// LogValidator. A record that Kafka's own classes could not read must not get in: it would stop
+/// every consumer of the partition. Owner: the caller's thread.
 final class RecordWalk {
     /// Records named in one answer at most; Kafka names all, which may be more bytes than the batch
     /// had.
     static final int FAULTS_MAX = 100;
 
-    private RecordWalk() {}
+    /// Bounds the time for one batch, and the memory that converting or compacting it takes. More
+    /// than a request may have by default.
+    static final int DECOMPRESSED_BYTES_MAX = 128 << 20;
 
-    static Result check(AppendRequest request, Result.Good good, long nowMs) {
-        AppendRules rules = request.rules();
-        boolean client = request.origin() == Origin.CLIENT;
-        List<Checked> walked = new ArrayList<>(good.checked().size());
-        for (Checked batch : good.checked()) {
-            BatchHeader header = batch.header();
-            Result.Bad bad = null;
-            if (header.compressionId() == 0) {
-                Walk walk = walk(good.batches(), header, client ? rules : null, nowMs);
-                walked.add(new Checked(header, walk.maxTimestampMs()));
-                bad = walk.bad();
-            } else {
-                walked.add(batch);
-            }
-            if (bad != null) {
-                return bad;
-            }
-        }
-        return new Result.Good(good.batches(), walked);
+    private static final int FAULTS_IN_MESSAGE = 3;
+
+    private final AppendRequest request;
+    private final Supplier<String> partitionName;
+    private final long nowMs;
+    private final List<RecordFault> faults = new ArrayList<>(0);
+    private int faultCount;
+    private boolean hasBadTimestamp;
+    private long maxTimestampMs = -1;
+
+    /// @param partitionName as clients know it, for messages
+    RecordWalk(AppendRequest request, Supplier<String> partitionName, long nowMs) {
+        this.request = request;
+        this.partitionName = partitionName;
+        this.nowMs = nowMs;
     }
 
-    /// What a walk found: what is wrong, or the largest timestamp.
-    private record Walk(Result.@Nullable Bad bad, long maxTimestampMs) {}
-
-    /// @param rules for timestamps; null when they are not held to any
-    private static Walk walk(
-            ByteBuffer batches, BatchHeader header, @Nullable AppendRules rules, long nowMs) {
-        int end = header.position() + header.sizeInBytes();
-        ByteBuffer in =
-                batches.duplicate()
-                        .limit(end)
-                        .position(header.position() + BatchHeader.HEADER_BYTES);
-        List<RecordFault> late = new ArrayList<>(0);
-        long max = -1;
-        try {
-            for (int i = 0; i < header.recordCount(); i++) {
-                int length = ByteUtils.readVarint(in);
-                int next = in.position() + length;
-                if (length < 0 || next > end) {
-                    return invalid(
-                            "record does not fit its batch: record=" + i + ", bytes=" + length);
-                }
-                in.get(); // attributes
-                long timestampMs = header.baseTimestampMs() + ByteUtils.readVarlong(in);
-                int delta = ByteUtils.readVarint(in);
-                if (delta != i) {
-                    return invalid(
+    /// @return null when the batch may be stored
+    Result.@Nullable Bad check(BatchHeader batch) {
+        // A conversion numbers the records anew.
+        boolean keepsOffsets = !BatchConversion.needed(request, batch);
+        try (RecordCursor record = new RecordCursor(batch, DECOMPRESSED_BYTES_MAX)) {
+            while (record.next()) {
+                if (keepsOffsets && record.offsetDelta() != record.index()) {
+                    return new Result.Bad(
+                            Errors.INVALID_RECORD,
                             "offsets inside batch are not dense: record="
-                                    + i
+                                    + record.index()
                                     + ", offsetDelta="
-                                    + delta);
+                                    + record.offsetDelta());
                 }
-                skipFields(in);
-                if (in.position() != next) {
-                    return invalid(
-                            "record length does not match its fields: record="
-                                    + i
-                                    + ", bytes="
-                                    + length
-                                    + ", fields="
-                                    + (in.position() - next + length));
+                if (request.origin() == Origin.CLIENT) {
+                    checkRules(record);
                 }
-                if (rules != null
-                        && !BatchCheck.mayStore(rules, timestampMs, nowMs)
-                        && late.size() < FAULTS_MAX) {
-                    late.add(new RecordFault(i, outOfRange(rules, i, timestampMs, nowMs)));
-                }
-                max = Math.max(max, timestampMs);
+                maxTimestampMs = Math.max(maxTimestampMs, record.createTimeMs());
             }
-        } catch (BufferUnderflowException | IllegalArgumentException e) {
-            return invalid("records are damaged: " + e.getMessage());
+        } catch (ApiException e) {
+            return new Result.Bad(Errors.forException(e), String.valueOf(e.getMessage()));
         }
-        if (in.hasRemaining()) {
-            return invalid(
-                    "batch has more records than its count says: records="
-                            + header.recordCount()
-                            + ", bytesBehind="
-                            + in.remaining());
-        }
-        return new Walk(late.isEmpty() ? null : invalidTimestamps(late), max);
+        return faultCount == 0 ? null : refusal();
     }
 
-    /// Key, value and headers.
-    private static void skipFields(ByteBuffer in) {
-        skip(in, ByteUtils.readVarint(in));
-        skip(in, ByteUtils.readVarint(in));
-        int headers = ByteUtils.readVarint(in);
-        if (headers < 0 || headers > in.remaining()) {
-            throw new IllegalArgumentException("bad number of record headers: " + headers);
+    /// The largest timestamp of the records, once they are checked.
+    long maxTimestampMs() {
+        return maxTimestampMs;
+    }
+
+    private void checkRules(RecordCursor record) {
+        AppendRules rules = request.rules();
+        boolean lacksKey = rules.keysRequired() && !record.hasKey();
+        if (!lacksKey && BatchCheck.mayStore(rules, record.createTimeMs(), nowMs)) {
+            return;
         }
-        for (int i = 0; i < headers; i++) {
-            int keyLength = ByteUtils.readVarint(in);
-            if (keyLength < 0) {
-                throw new IllegalArgumentException("record header without a key: header=" + i);
-            }
-            skip(in, keyLength);
-            skip(in, ByteUtils.readVarint(in));
+        faultCount++;
+        hasBadTimestamp |= !lacksKey;
+        if (faults.size() < FAULTS_MAX) {
+            faults.add(new RecordFault(record.index(), lacksKey ? noKey() : outOfRange(record)));
         }
     }
 
-    /// A negative length says that there is none.
-    private static void skip(ByteBuffer in, int length) {
-        if (length > in.remaining()) {
-            throw new BufferUnderflowException();
+    /// Kafka's words, here and below: some clients show them.
+    private Result.Bad refusal() {
+        if (hasBadTimestamp) {
+            return new Result.Bad(
+                    Errors.INVALID_TIMESTAMP,
+                    "One or more records have been rejected due to invalid timestamp",
+                    faults);
         }
-        in.position(in.position() + Math.max(0, length));
-    }
-
-    private static Walk invalid(String fact) {
-        return new Walk(new Result.Bad(Errors.INVALID_RECORD, fact), -1);
-    }
-
-    /// Kafka's words: some clients show them.
-    private static Result.Bad invalidTimestamps(List<RecordFault> faults) {
         return new Result.Bad(
-                Errors.INVALID_TIMESTAMP,
-                "One or more records have been rejected due to invalid timestamp",
+                Errors.INVALID_RECORD,
+                "One or more records have been rejected due to "
+                        + faultCount
+                        + " record errors in total, and only showing the first three errors at"
+                        + " most: "
+                        + faults.stream()
+                                .limit(FAULTS_IN_MESSAGE)
+                                .map(fault -> new RecordError(fault.record(), fault.message()))
+                                .toList(),
                 faults);
     }
 
-    private static String outOfRange(AppendRules rules, int record, long timestampMs, long nowMs) {
+    private String noKey() {
+        return "Compacted topic cannot accept message without key in topic partition "
+                + partitionName.get();
+    }
+
+    private String outOfRange(RecordCursor record) {
         return "Timestamp "
-                + timestampMs
+                + record.createTimeMs()
                 + " of message with offset "
-                + record
+                + record.offsetDelta()
                 + " is out of range. The timestamp should be within ["
-                + (nowMs - rules.timestampBeforeMaxMs())
+                + (nowMs - request.rules().timestampBeforeMaxMs())
                 + ", "
-                + (nowMs + rules.timestampAfterMaxMs())
+                + (nowMs + request.rules().timestampAfterMaxMs())
                 + "]";
     }
 }

@@ -23,7 +23,7 @@ final class KafkaApiPage {
             Map.ofEntries(
                     entry(
                             ApiKeys.PRODUCE,
-                            "An idempotent producer that the partition does not know and that does not start at sequence 0 is asked to send again once"),
+                            "An idempotent producer that the partition does not know and that does not start at sequence 0 is asked to send again once. The records of a compressed batch are checked only for a compacted topic, for a topic with another codec, or when its largest timestamp is missing or out of range; such a batch may hold 128 MiB decompressed. Records whose offsets have gaps get INVALID_RECORD, unless the batch is converted"),
                     entry(
                             ApiKeys.FETCH,
                             "Replicas of a Kafka cluster are refused: Varve's brokers replicate by Raft"),

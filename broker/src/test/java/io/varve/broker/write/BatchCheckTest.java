@@ -5,29 +5,35 @@ import static io.varve.broker.shard.ShardBroker.P0;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.sun.management.ThreadMXBean;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.Random;
+import java.util.Arrays;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.BufferSupplier;
 import org.apache.kafka.common.utils.ByteBufferOutputStream;
-import org.apache.kafka.storage.internals.log.RecordValidationException;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// What a batch alone gives away.
 class BatchCheckTest {
     private static final int CODEC_AT = 22;
+    private static final int SNAPPY_CHUNK_AT = 61 + 16;
+    private static final Compression GZIP = Compression.gzip().build();
+
+    /// Length, attributes, timestamp, offset, an empty key, no value, no headers.
+    private static final byte[] RECORD_AT_OFFSET_2 = {12, 0, 0, 4, 0, 1, 0};
 
     private final BatchCheck check =
             new BatchCheck(() -> Instant.ofEpochMilli(TestBatches.TIME_MS), 1 << 20, _ -> "orders");
@@ -56,8 +62,7 @@ class BatchCheckTest {
 
         var good = (BatchCheck.Result.Good) check(withCrc(batch), AppendRules.DEFAULT);
 
-        assertThat(good.checked().getFirst().header().maxTimestampMs())
-                .isEqualTo(TestBatches.TIME_MS - 5);
+        assertThat(good.checked().getFirst().maxTimestampMs()).isEqualTo(TestBatches.TIME_MS - 5);
     }
 
     @Test
@@ -200,32 +205,6 @@ class BatchCheckTest {
     }
 
     @Test
-    void recordsOutOfTheTimeRangeAreNamedAsKafkaNamesThem() {
-        namesLateRecords(Compression.NONE);
-        namesLateRecords(Compression.gzip().build());
-    }
-
-    private void namesLateRecords(Compression codec) {
-        AppendRules strict =
-                new AppendRules(1 << 20, TimestampType.CREATE_TIME, 1_000, 1, null, false);
-        ByteBuffer batch = TestBatches.build(4, codec, -1, (short) -1, -1, false);
-
-        BatchCheck.Result.Bad bad = (BatchCheck.Result.Bad) check(batch, strict);
-
-        RecordValidationException kafkas = kafkasVerdict(copyOf(batch), strict);
-        assertThat(bad.error()).isEqualTo(Errors.forException(kafkas.invalidException()));
-        assertThat(bad.message()).isEqualTo(kafkas.invalidException().getMessage());
-        assertThat(bad.faults())
-                .isEqualTo(
-                        kafkas.recordErrors().stream()
-                                .map(each ->
-                                        new AppendOutcome.RecordFault(
-                                                each.batchIndex, each.message))
-                                .toList());
-        assertThat(bad.faults()).hasSize(2);
-    }
-
-    @Test
     void atMostSoManyRecordsAreNamed() {
         AppendRules none = new AppendRules(1 << 20, TimestampType.CREATE_TIME, 0, 0, null, false);
 
@@ -273,73 +252,80 @@ class BatchCheckTest {
         assertThat(error(withCrc(batch), stamped)).isEqualTo(Errors.INVALID_TIMESTAMP);
     }
 
-    /// Records changed at random under a right CRC, as only a broken client sends them: what
-    /// Kafka's LogValidator lets in is let in here and the other way round, but for offsets that
-    /// are not dense, which Kafka writes anew.
     @Test
-    void damagedRecordsAreJudgedAsKafkaJudgesThem() {
-        long seed = Long.getLong("sim.seed", System.nanoTime());
-        System.out.println("BatchCheckTest seed: -Dsim.seed=" + seed);
-        Random random = new Random(seed);
-        int refused = 0;
-        for (int round = 0; round < 20_000; round++) {
-            ByteBuffer batch = copyOf(withHeaders(1 + random.nextInt(4)));
-            for (int change = 0; change <= random.nextInt(2); change++) {
-                int at = 61 + random.nextInt(batch.limit() - 61);
-                batch.put(at, (byte) (random.nextBoolean() ? random.nextInt() : random.nextInt(8)));
-            }
-            BatchCheck.Result ours = check(withCrc(batch), AppendRules.DEFAULT);
-            boolean kafkas = kafkaTakes(copyOf(batch));
-            if (ours instanceof BatchCheck.Result.Bad(var error, String why, var faults)) {
-                refused++;
-                assertThat(kafkas && !why.startsWith("offsets inside batch are not dense"))
-                        .as("round=%d, ours=%s %s %s", round, error, why, faults)
-                        .isFalse();
-            } else {
-                assertThat(kafkas).as("round=%d", round).isTrue();
-            }
+    void offsetsWithGapsAreInvalidInACompressedBatchToo() {
+        assertThat(error(TestBatches.claiming(1, GZIP, RECORD_AT_OFFSET_2), rules(null, true)))
+                .isEqualTo(Errors.INVALID_RECORD);
+    }
+
+    @Test
+    void aConversionClosesGapsInOffsets() {
+        ByteBuffer batch = TestBatches.claiming(1, GZIP, RECORD_AT_OFFSET_2);
+
+        var good = (BatchCheck.Result.Good) check(batch, rules(Compression.NONE, false));
+
+        assertThat(MemoryRecords.readableRecords(good.batches()).records())
+                .extracting(Record::offset)
+                .containsExactly(0L);
+    }
+
+    /// Kafka's iterator would allocate the 2 GB, and a broker that is out of memory exits.
+    @Test
+    void aRecordThatClaimsGigabytesIsRefusedUnread() {
+        ByteBuffer batch = TestBatches.claiming(1, GZIP, new byte[] {-2, -1, -1, -1, 15, 0});
+
+        assertThat(error(batch, rules(Compression.NONE, false)))
+                .isEqualTo(Errors.MESSAGE_TOO_LARGE);
+    }
+
+    @Test
+    void aBatchThatIsTooLargeWhenDecompressedIsRefusedWhereItHasToBeRead() {
+        ByteBuffer batch = zeros(RecordWalk.DECOMPRESSED_BYTES_MAX >> 20);
+
+        assertThat(check(batch, rules(null, false))).isInstanceOf(BatchCheck.Result.Good.class);
+        assertThat(error(batch, rules(null, true))).isEqualTo(Errors.MESSAGE_TOO_LARGE);
+    }
+
+    @Test
+    void aBatchThatIsTooLargeInTheTopicsCodecIsRefused() {
+        assertThat(error(zeros(2), rules(Compression.NONE, false)))
+                .isEqualTo(Errors.MESSAGE_TOO_LARGE);
+    }
+
+    @Test
+    void bytesThatAreNotOfTheirCodecAreCorrupt() {
+        for (byte codec = 1; codec <= CompressionType.ZSTD.id; codec++) {
+            ByteBuffer batch = copyOf(TestBatches.plain(3)).put(CODEC_AT, codec);
+
+            assertThat(error(withCrc(batch), rules(null, true)))
+                    .as("codec=%d", codec)
+                    .isEqualTo(Errors.CORRUPT_MESSAGE);
         }
-        assertThat(refused).isBetween(2_000, 19_000);
     }
 
-    private static ByteBuffer withHeaders(int records) {
-        ByteBuffer buffer = ByteBuffer.allocate(1024);
-        MemoryRecordsBuilder builder =
-                MemoryRecords.builder(buffer, Compression.NONE, TimestampType.CREATE_TIME, 0L);
-        for (int i = 0; i < records; i++) {
-            builder.append(
-                    TestBatches.TIME_MS,
-                    i % 2 == 0 ? null : new byte[] {1, 2},
-                    new byte[] {3},
-                    new Header[] {
-                        new RecordHeader("k", new byte[] {4}), new RecordHeader("n", (byte[]) null)
-                    });
-        }
-        return builder.build().buffer();
-    }
+    @Test
+    void aSnappyChunkWithAWrongSizeIsCorruptAndGetsNoMemory() {
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        for (int claimed : new int[] {-1, 500_000_000, Integer.MAX_VALUE}) {
+            ByteBuffer batch = TestBatches.claiming(1, Compression.snappy().build(), new byte[9]);
+            batch.putInt(SNAPPY_CHUNK_AT, claimed);
+            long before = threads.getCurrentThreadAllocatedBytes();
 
-    private static boolean kafkaTakes(ByteBuffer batch) {
-        try {
-            validate(batch, AppendRules.DEFAULT);
-            return true;
-        } catch (KafkaException | RecordValidationException refused) {
-            return false;
+            assertThat(error(withCrc(batch), rules(null, true))).isEqualTo(Errors.CORRUPT_MESSAGE);
+            assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(100_000_000);
         }
     }
 
-    private static RecordValidationException kafkasVerdict(ByteBuffer batch, AppendRules rules) {
-        return (RecordValidationException) catchThrowable(() -> validate(copyOf(batch), rules));
+    /// A small batch of so many records of 1 MiB.
+    private static ByteBuffer zeros(int records) {
+        SimpleRecord[] all = new SimpleRecord[records];
+        Arrays.fill(all, new SimpleRecord(TestBatches.TIME_MS, new byte[1], new byte[1 << 20]));
+        return MemoryRecords.withRecords(Compression.zstd().build(), all).buffer();
     }
 
-    private static void validate(ByteBuffer batch, AppendRules rules) {
-        var _ =
-                BatchConversion.validate(
-                        new TopicPartition("orders", P0.partition()),
-                        batch,
-                        rules,
-                        CompressionType.forId(batch.get(CODEC_AT) & 7),
-                        null,
-                        TestBatches.TIME_MS);
+    private static AppendRules rules(@Nullable Compression codec, boolean keysRequired) {
+        return new AppendRules(
+                1 << 20, TimestampType.CREATE_TIME, Long.MAX_VALUE, 1_000, codec, keysRequired);
     }
 
     private BatchCheck.Result check(ByteBuffer batches, AppendRules rules) {

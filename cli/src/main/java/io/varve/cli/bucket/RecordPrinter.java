@@ -4,8 +4,8 @@ package io.varve.cli.bucket;
 import io.varve.cli.data.RecordLine;
 import io.varve.cli.shell.Output;
 import io.varve.manifest.batch.BatchHeader;
+import io.varve.manifest.batch.Batches;
 import io.varve.recovery.PartitionPlan;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
 
@@ -30,7 +30,8 @@ final class RecordPrinter {
     /// @return whether more are wanted
     boolean take(BatchHeader batch) {
         if (!batch.isControl()) {
-            for (Record each : MemoryRecords.readableRecords(batch.bytes()).records()) {
+            Batches.verifyRecords(batch);
+            for (Record each : Batches.records(batch.bytes()).records()) {
                 if (each.offset() >= from
                         && each.offset() < partition.endOffset()
                         && printed < max) {

@@ -8,6 +8,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
@@ -169,6 +170,28 @@ public final class Batches {
     /// batches first.
     public static MemoryRecords records(ByteBuffer buffer) {
         return MemoryRecords.readableRecords(buffer.slice());
+    }
+
+    /// Makes sure that a producer's batch may be given to [#records]. The broker stores most
+    /// compressed batches unread, and Kafka's iterators trust the sizes in them.
+    ///
+    /// @throws CorruptBatchException the batch does not hold the records that it claims
+    public static void verifyRecords(BatchHeader batch) {
+        if (batch.compressionId() == 0) {
+            return; // read when it was written
+        }
+        try (RecordCursor cursor = new RecordCursor(batch)) {
+            while (cursor.next()) {
+                // each step checks a record
+            }
+        } catch (ApiException e) {
+            throw new CorruptBatchException(
+                    "records cannot be read: baseOffset="
+                            + batch.baseOffset()
+                            + ", cause="
+                            + e.getMessage(),
+                    e);
+        }
     }
 
     /// A batch without records over the offsets `[baseOffset, endOffset)`: tells a reader how far
