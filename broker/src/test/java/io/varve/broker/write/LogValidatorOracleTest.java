@@ -47,7 +47,7 @@ class LogValidatorOracleTest {
         System.out.println("LogValidatorOracleTest seed: -Dsim.seed=" + seed);
     }
 
-    /// Any codec into any other, with and without keys, with timestamps that are too far ahead.
+    /// Any codec into any other, with and without keys, with timestamps that are out of range.
     @Test
     void batchesAreStoredAndRefusedAsKafkaStoresAndRefusesThem() {
         int refused = 0;
@@ -55,14 +55,15 @@ class LogValidatorOracleTest {
             SimpleRecord[] records = new SimpleRecord[1 + random.nextInt(12)];
             Arrays.setAll(records, _ -> anyRecord());
             ByteBuffer batch = MemoryRecords.withRecords(anyCodec(), records).buffer();
+            boolean keysRequired = random.nextBoolean();
             AppendRules rules =
                     new AppendRules(
                             BYTES_MAX,
                             TimestampType.CREATE_TIME,
-                            1_000,
+                            keysRequired ? 95 : 1_000, // else only the newest record may be seen
                             95,
                             random.nextBoolean() ? null : anyCodec(),
-                            random.nextBoolean());
+                            keysRequired);
 
             Result ours = check(batch, rules);
 
@@ -111,7 +112,7 @@ class LogValidatorOracleTest {
     /// Some are larger than the buffer that a batch is decompressed through.
     private SimpleRecord anyRecord() {
         return recordOf(
-                TIME_MS + random.nextInt(100),
+                TIME_MS + random.nextInt(-100, 100),
                 random.nextInt(10) > 0,
                 random.nextInt(random.nextBoolean() ? 20 : 10_000));
     }
