@@ -25,6 +25,12 @@ final class KafkaApiPage {
                             ApiKeys.PRODUCE,
                             "An idempotent producer that the partition does not know and that does not start at sequence 0 is asked to send again once. The records of a compressed batch are checked only for a compacted topic, for a topic with another codec, or when its largest timestamp is missing or out of range; such a batch may hold 128 MiB decompressed. Records whose offsets have gaps get INVALID_RECORD, unless the batch is converted"),
                     entry(
+                            ApiKeys.CREATE_TOPICS,
+                            "A topic that is created just after an election or a restart may start at a leader epoch above 0"),
+                    entry(
+                            ApiKeys.LIST_OFFSETS,
+                            "The last stable offset is never below the log start; in Kafka it is when DeleteRecords cuts a batch of an open transaction"),
+                    entry(
                             ApiKeys.FETCH,
                             "Replicas of a Kafka cluster are refused: Varve's brokers replicate by Raft"),
                     entry(
