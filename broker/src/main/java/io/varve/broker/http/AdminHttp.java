@@ -21,8 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The HTTP listener: the JDK's own server, a virtual thread a request, a list of routes behind an
-/// [HttpGate]. Answers a request whose `Host` is not an address or `localhost` only when the
-/// listener is not on loopback (a web page must not reach it by a name of its own). Thread-safe.
+/// [HttpGate]. Thread-safe.
 public final class AdminHttp implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AdminHttp.class);
     private static final int BACKLOG = 64;
@@ -116,9 +115,6 @@ public final class AdminHttp implements AutoCloseable {
     }
 
     private HttpAnswer answer(HttpExchange exchange) {
-        if (!hostAllowed(exchange)) {
-            return HttpAnswer.error(421, "host is not this listener's", "use its address");
-        }
         HttpGate.Verdict verdict = judge(exchange);
         if (verdict.refusal().isPresent()) {
             return verdict.refusal().get();
@@ -173,18 +169,6 @@ public final class AdminHttp implements AutoCloseable {
             LOG.error("request failed: path={}", route.path(), e);
             return HttpAnswer.error(500, e.toString(), "see the broker's log");
         }
-    }
-
-    private boolean hostAllowed(HttpExchange exchange) {
-        if (!server.getAddress().getAddress().isLoopbackAddress()) {
-            return true;
-        }
-        String host = exchange.getRequestHeaders().getFirst("Host");
-        if (host == null) {
-            return true;
-        }
-        String name = host.replaceFirst(":\\d+$", "");
-        return name.equals("localhost") || name.startsWith("127.") || name.equals("[::1]");
     }
 
     private static Map<String, String> parameters(HttpExchange exchange) {

@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -38,7 +39,11 @@ import org.apache.kafka.server.authorizer.Authorizer;
 
 /// Who may ask what over HTTP. Over loopback everybody may ask everything, as whoever has a shell
 /// there. From anywhere else it takes TLS and a login: reading is Kafka's right to describe the
-/// cluster, changing its right to alter it. Thread-safe; a login takes milliseconds.
+/// cluster, changing its right to alter it.
+///
+/// A request without a login must name the listener by an address or as `localhost`. The owner of
+/// any other name can point it to this listener, and a browser then lets that site's pages use it
+/// (DNS rebinding). Thread-safe; a login takes milliseconds.
 ///
 /// @param tls empty when the listener has no certificate
 /// @param authorizer empty when every user may do everything
@@ -53,6 +58,10 @@ public record HttpGate(
         RefusalLog refusals,
         AuditLog audit) {
     private static final String BASIC = "basic ";
+    private static final Pattern ADDRESS_OR_LOCALHOST =
+            Pattern.compile(
+                    "(localhost|\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-f:.]+(%[\\w.-]+)?])(:\\d*)?",
+                    Pattern.CASE_INSENSITIVE);
     private static final Action READ = action(AclOperation.DESCRIBE);
     private static final Action CHANGE = action(AclOperation.ALTER);
 
@@ -133,17 +142,26 @@ public record HttpGate(
         }
         InetSocketAddress client = exchange.getRemoteAddress();
         String topic = exchange.getRequestURI().getPath().split("/", 3)[1];
-        if ((!changes && open.contains(topic)) || isLocal(exchange)) {
+        boolean needsNoRight = (!changes && open.contains(topic)) || isLocal(exchange);
+        boolean byAddress = isByAddress(exchange.getRequestHeaders());
+        if (needsNoRight && byAddress) {
             return Verdict.OPEN;
         }
         if (!(exchange instanceof HttpsExchange encrypted)) {
             return Verdict.refused(
-                    HttpAnswer.error(
-                            403,
-                            "this needs TLS and a login when it comes from another machine",
-                            "give the broker a certificate (listener.name.http.ssl.keystore.location), or ask at 127.0.0.1"));
+                    byAddress
+                            ? HttpAnswer.error(
+                                    403,
+                                    "this needs TLS and a login when it comes from another machine",
+                                    "give the broker a certificate (listener.name.http.ssl.keystore.location), or ask at 127.0.0.1")
+                            : misdirected());
         }
         Optional<KafkaPrincipal> user = user(encrypted);
+        if (user.isEmpty()
+                && !byAddress
+                && !exchange.getRequestHeaders().containsKey("Authorization")) {
+            return Verdict.refused(misdirected());
+        }
         if (user.isEmpty()) {
             refusals.say("HTTP login refused: client={}", client);
             return Verdict.refused(
@@ -154,7 +172,11 @@ public record HttpGate(
         }
         boolean allowed;
         try {
-            allowed = allowed(new Caller(user.get(), client.getAddress()), changes ? CHANGE : READ);
+            allowed =
+                    needsNoRight
+                            || allowed(
+                                    new Caller(user.get(), client.getAddress()),
+                                    changes ? CHANGE : READ);
         } catch (AuthorizerNotReadyException _) {
             return Verdict.refused(
                     HttpAnswer.error(
@@ -169,6 +191,19 @@ public record HttpGate(
                                 "it takes "
                                         + (changes ? "Alter" : "Describe")
                                         + " on the cluster: kafka-acls.sh --add --cluster"));
+    }
+
+    /// Browsers always send `Host`; some health checks in HTTP/1.0 do not.
+    private static boolean isByAddress(Headers headers) {
+        String host = headers.getFirst("Host");
+        return host == null || ADDRESS_OR_LOCALHOST.matcher(host).matches();
+    }
+
+    private static HttpAnswer misdirected() {
+        return HttpAnswer.error(
+                421,
+                "a request without a login must name the broker by its IP address or as localhost",
+                "use the address, send the header 'Host: localhost', or log in over TLS (commands take --command-config)");
     }
 
     /// Whether nobody but this machine can have asked. A listener on all addresses takes both ends

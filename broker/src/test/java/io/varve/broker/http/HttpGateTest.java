@@ -173,7 +173,21 @@ class HttpGateTest {
         }
     }
 
+    /// A plain request whose `Host` and `Origin` are `name`, as a page of that site sends it.
+    private static int named(String address, int port, String name, String request)
+            throws Exception {
+        try (Socket socket = new Socket(InetAddress.getByName(address), port)) {
+            return ask(socket, name, request, "Origin: http://" + name + "\r\n");
+        }
+    }
+
     private int encrypted(int port, String request, String headers, @Nullable String keys)
+            throws Exception {
+        return encrypted(ELSEWHERE, port, request, headers, keys);
+    }
+
+    private int encrypted(
+            String name, int port, String request, String headers, @Nullable String keys)
             throws Exception {
         Map<String, Object> settings = new HashMap<>();
         settings.put("ssl.truststore.type", "PEM");
@@ -188,7 +202,7 @@ class HttpGateTest {
             factory.configure(new HashMap<>(definition.parse(settings)));
             try (Socket socket =
                     factory.sslContext().getSocketFactory().createSocket(ELSEWHERE, port)) {
-                return ask(socket, ELSEWHERE + ":" + port, request, headers);
+                return ask(socket, name + ":" + port, request, headers);
             }
         }
     }
@@ -263,6 +277,50 @@ class HttpGateTest {
                                         + port
                                         + "\r\nSec-Fetch-Site: same-origin\r\n"))
                 .isEqualTo(200);
+    }
+
+    @Test
+    void withoutALoginOnlyAddressesAndLocalhostNameTheListener() throws Exception {
+        int local = listen(HERE, Optional.empty(), Set.of("health"));
+        int remote = listen(ELSEWHERE, Optional.empty(), Set.of("health"));
+        String flush = "POST /api/v1/archive/flush";
+
+        for (String name :
+                List.of(
+                        "127.other.example:9644",
+                        "127.0.0.1.other.example",
+                        "localhost.other.example:9644",
+                        "other.localhost",
+                        "broker-1:9644")) {
+            assertThat(named(HERE, local, name, flush)).as(name).isEqualTo(421);
+            assertThat(named(HERE, local, name, "GET /api/v1/cluster")).as(name).isEqualTo(421);
+            assertThat(named(ELSEWHERE, remote, name, "GET /health/live")).as(name).isEqualTo(421);
+        }
+        for (String name :
+                List.of(
+                        "localhost",
+                        "LocalHost:9644",
+                        "127.0.0.1:9644",
+                        "0.0.0.0:9644",
+                        "[::1]:9644",
+                        "[0:0:0:0:0:0:0:0]:9644")) {
+            assertThat(named(HERE, local, name, flush)).as(name).isEqualTo(200);
+            assertThat(named(ELSEWHERE, remote, name, "GET /health/live")).as(name).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void withALoginAnyNameWillDo() throws Exception {
+        int port = listen(ELSEWHERE, tls(), Set.of("health"));
+        String name = "broker-1.example";
+        String live = "GET /health/live";
+        String nobody = login("nobody", "nobody-secret");
+
+        assertThat(encrypted(name, port, live, "", null)).isEqualTo(421);
+        assertThat(encrypted(name, port, live, login("nobody", "wrong"), null)).isEqualTo(401);
+        assertThat(encrypted(name, port, live, nobody, null)).isEqualTo(200);
+        assertThat(encrypted(name, port, "GET /metrics", nobody, null)).isEqualTo(403);
+        assertThat(encrypted(name, port, "GET /metrics", "", "client.pem")).isEqualTo(200);
     }
 
     @Test

@@ -7,8 +7,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.Proxy;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class BrokerHttp {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(10);
+    private static final int MISDIRECTED = 421;
     private static final ObjectMapper JSON =
             new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
@@ -127,8 +130,35 @@ public final class BrokerHttp {
         return JSON.convertValue(post(path), type);
     }
 
+    /// Without a login a broker refuses to be asked by a name, and does nothing. Then it is asked
+    /// by its address. The name comes first, because a proxy may need it.
     private Answer send(String method, String path, byte @Nullable [] body) throws CommandFailure {
-        String url = base() + path;
+        Answer answer = sendTo(base() + path, method, body);
+        if (answer.status() != MISDIRECTED || !base().startsWith("http://")) {
+            return answer;
+        }
+        base = byAddress(URI.create(base()));
+        return sendTo(base + path, method, body);
+    }
+
+    private static String byAddress(URI named) throws CommandFailure {
+        try {
+            String address = InetAddress.getByName(named.toURL().getHost()).getHostAddress();
+            return new URI(
+                            "http",
+                            null,
+                            address,
+                            named.toURL().getPort(),
+                            named.getPath(),
+                            null,
+                            null)
+                    .toString();
+        } catch (IOException | URISyntaxException e) {
+            throw new CommandFailure("no address for the broker's name: " + named, e);
+        }
+    }
+
+    private Answer sendTo(String url, String method, byte @Nullable [] body) throws CommandFailure {
         try {
             // java.net.http takes half a second of CPU time to start, for one small request.
             HttpURLConnection connection = open(url);

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -128,6 +129,28 @@ class HttpLoginTest {
                                 .get("/", JsonNode.class))
                 .isInstanceOf(CommandFailure.class);
         assertThat(logins).isEmpty();
+    }
+
+    @Test
+    void aBrokerThatRefusesItsNameIsAskedByItsAddress() throws Exception {
+        server.stop(0);
+        start(HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 8));
+        List<String> hosts = new CopyOnWriteArrayList<>();
+        server.createContext(
+                "/flush",
+                exchange -> {
+                    hosts.add(exchange.getRequestHeaders().getFirst("Host"));
+                    exchange.sendResponseHeaders(
+                            hosts.getLast().equals(address("")) ? 200 : 421, -1);
+                    exchange.close();
+                });
+        String name = "localhost:" + server.getAddress().getPort();
+        BrokerHttp broker = new BrokerHttp(name);
+
+        broker.post("/flush");
+        broker.post("/flush");
+
+        assertThat(hosts).containsExactly(name, address(""), address(""));
     }
 
     @Test
