@@ -142,7 +142,7 @@ final class PartitionRewrite {
     private void append(BatchHeader batch) throws IOException {
         Open current = open;
         if (current != null
-                && current.section().bytes() + batch.sizeInBytes() > settings.segmentBytes()) {
+                && !current.section().hasRoomFor(batch.bytes(), settings.segmentBytes())) {
             finishSegment();
             current = null;
         }

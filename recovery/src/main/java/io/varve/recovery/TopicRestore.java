@@ -26,7 +26,7 @@ import org.apache.kafka.common.Uuid;
 /// [PartitionContent#READ_BYTES] of records in memory.
 public final class TopicRestore {
     /// Segment objects are this large at most: one put.
-    public static final long SEGMENT_BYTES = 512L << 20;
+    public static final long SEGMENT_BYTES = ObjectStore.MAX_OBJECT_BYTES;
 
     /// Above it, epochs of the running cluster would not fit any more.
     private static final int BASE_EPOCH_MAX =
@@ -40,7 +40,7 @@ public final class TopicRestore {
     private final Progress progress;
 
     /// @param temporary an empty folder with room for one segment
-    /// @param segmentBytes at most so many bytes of records in one object
+    /// @param segmentBytes the largest size of a segment object, with its index
     /// @param writer who writes, for people
     public record Settings(Path temporary, long segmentBytes, String writer) {}
 

@@ -32,6 +32,11 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -354,5 +359,45 @@ class TopicRestoreTest {
                 break;
             }
         }
+    }
+
+    /// With batches of many producers and aborted transactions, the index is about as large as the
+    /// records.
+    @ParameterizedTest
+    @ValueSource(strings = {"plain", "producers", "aborted"})
+    void noSegmentIsLargerThanOnePutWithItsIndex(String traffic) throws Exception {
+        int putBytesMax = 32 << 10;
+        PartitionId id = cluster.id("orders", 2);
+        SimpleRecord tiny = new SimpleRecord(clock.millis(), null, new byte[1]);
+        for (int i = 0; i < 1_500; i++) {
+            MemoryRecords batch =
+                    switch (traffic) {
+                        case "plain" -> MemoryRecords.withRecords(Compression.NONE, tiny);
+                        case "producers" ->
+                                MemoryRecords.withIdempotentRecords(
+                                        Compression.NONE, 100 + i, (short) 0, 0, tiny);
+                        default ->
+                                i % 2 == 0
+                                        ? MemoryRecords.withTransactionalRecords(
+                                                Compression.NONE, 91, (short) 0, i / 2, tiny)
+                                        : MemoryRecords.withEndTransactionMarker(
+                                                91,
+                                                (short) 0,
+                                                new EndTransactionMarker(
+                                                        ControlRecordType.ABORT, 0));
+                    };
+            cluster.append(cluster.shardOf(id), id, batch.buffer());
+        }
+        cluster.journalAll();
+        Uuid old = delete("orders");
+
+        RestoredTopic topic =
+                restore(store, store, putBytesMax).run(source("orders"), "orders", newId);
+
+        assertSame(store, topic, old, 3);
+        List<SegmentEntry> segments = plan(store, topic, 2).manifest().orElseThrow().entries();
+        assertThat(segments)
+                .allSatisfy(entry -> assertThat(entry.bytes()).isLessThanOrEqualTo(putBytesMax));
+        assertThat(segments.getFirst().bytes()).isGreaterThan(putBytesMax * 9 / 10);
     }
 }

@@ -56,10 +56,12 @@ public final class SectionBuilder {
     private final List<Integer> chunkCrcs = new ArrayList<>();
     private final TreeSet<Long> producerIds = new TreeSet<>();
     private final boolean verifies;
+    private final SectionSize sizeBound;
     private int chunkCrc;
     private int chunkFilled;
     private long length;
     private int batchCount;
+    private int producerBatchCount;
     private long recordCount;
     private long firstTimestampMs = NO_TIMESTAMP;
     private long maxTimestampMs = NO_TIMESTAMP;
@@ -77,6 +79,11 @@ public final class SectionBuilder {
         this.verifies = verifies;
         this.output = output;
         this.baseOffset = ledger.highWatermark();
+        this.sizeBound =
+                new SectionSize(
+                        baseOffset,
+                        abortedByCaller == null ? List.of() : abortedByCaller,
+                        chunkBytes);
     }
 
     /// Appends whole batches that follow on what is there. The buffer's bytes are not copied when
@@ -114,6 +121,30 @@ public final class SectionBuilder {
         }
         output.write(headers.slice());
         return this;
+    }
+
+    /// Leading batches that can be appended to a segment's section, so that the object stays within
+    /// a size: with its index, also when it is encrypted. The first batch of a section always fits.
+    /// The estimate is cautious, so more may fit after these were appended.
+    ///
+    /// @return a view of the buffer; empty when the section is full
+    public ByteBuffer fitting(ByteBuffer batches, long objectBytesMax) {
+        long rowBytes =
+                SectionSize.ofRows(
+                        producerIds.size(),
+                        Math.min(
+                                producerBatchCount,
+                                (long) producerIds.size() * ProducerState.BATCHES_MAX),
+                        epochs.size(),
+                        sparseIndex.size());
+        return batches.slice(
+                batches.position(),
+                sizeBound.fitting(Batches.in(batches), length, rowBytes, objectBytesMax));
+    }
+
+    /// Whether one more batch is [#fitting].
+    public boolean hasRoomFor(ByteBuffer batch, long objectBytesMax) {
+        return fitting(batch, objectBytesMax).hasRemaining();
     }
 
     /// Leaves out the offsets in front of this one: compaction removed their records. The section
@@ -183,6 +214,7 @@ public final class SectionBuilder {
         ledger.append(batchFacts, batch.partitionLeaderEpoch(), frameTimeMs);
         if (batchFacts.hasProducer()) {
             producerIds.add(batchFacts.producerId());
+            producerBatchCount++;
         }
         if (epochs.isEmpty() || epochs.getLast().epoch() != batch.partitionLeaderEpoch()) {
             epochs.add(new EpochStart(batch.partitionLeaderEpoch(), batch.baseOffset()));
