@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.archiver;
 
+import io.varve.objectstore.ObjectStore;
+
 /// All numbers of the archiver. Segment size and age are not here: they are the topic's
 /// ([ArchivePolicies]).
 public record ArchiveSettings(
@@ -20,7 +22,12 @@ public record ArchiveSettings(
     public static ArchiveSettings defaults() {
         return new ArchiveSettings(
                 new Journals(5 * SECOND_MS, 16 << 20, SECOND_MS / 4),
-                new Segments(512L << 20, 5 * SECOND_MS, MINUTE_MS, 640L << 20, 32 << 20),
+                new Segments(
+                        ObjectStore.MAX_OBJECT_BYTES,
+                        5 * SECOND_MS,
+                        MINUTE_MS,
+                        640L << 20,
+                        32 << 20),
                 new Checkpoints(5 * MINUTE_MS, 64, DAY_MS),
                 new Cleaning(
                         5 * MINUTE_MS,
@@ -36,10 +43,15 @@ public record ArchiveSettings(
 
     /// @param intervalMs a committed record waits at most this long for its journal to be put
     /// @param bytes record bytes in one journal (one larger frame may be its own journal); also
-    ///   what the journaler holds in memory
+    ///   what the journaler holds in memory. More than [#BYTES_MAX] counts as that
     /// @param pollMs how often it looks for more while it collects a journal
     public record Journals(long intervalMs, int bytes, long pollMs) {
+        /// With tiny batches of many producers, a journal and its index take almost three times its
+        /// record bytes. That must fit into one put.
+        static final int BYTES_MAX = (int) (ObjectStore.MAX_OBJECT_BYTES / 4);
+
         public Journals {
+            bytes = Math.min(bytes, BYTES_MAX);
             check(
                     intervalMs > 0 && bytes > 0 && pollMs > 0,
                     "bad journal settings",
@@ -49,7 +61,7 @@ public record ArchiveSettings(
         }
     }
 
-    /// @param bytesMax most record bytes of one segment object, whatever a topic asks for. Bounds
+    /// @param bytesMax the largest segment object with its index, whatever a topic asks for. Bounds
     ///   temporary space too: one file at a time
     /// @param checkMs how often partitions are looked at
     /// @param retryMs how long a partition is left alone whose own bytes were damaged
@@ -60,7 +72,10 @@ public record ArchiveSettings(
             long bytesMax, long checkMs, long retryMs, long reserveBytes, int keyBytesMax) {
         public Segments {
             check(
-                    bytesMax > 0 && bytesMax <= 512L << 20 && checkMs > 0 && keyBytesMax > 0,
+                    bytesMax > 0
+                            && bytesMax <= ObjectStore.MAX_OBJECT_BYTES
+                            && checkMs > 0
+                            && keyBytesMax > 0,
                     "bad segment settings",
                     bytesMax,
                     checkMs,

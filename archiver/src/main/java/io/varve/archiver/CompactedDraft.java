@@ -41,6 +41,11 @@ final class CompactedDraft implements AutoCloseable {
         section.skipTo(BatchHeader.at(batch, batch.position()).baseOffset()).append(batch);
     }
 
+    /// @param objectBytesMax the largest size of the object, with its index
+    boolean hasRoomFor(ByteBuffer batch, long objectBytesMax) {
+        return section.hasRoomFor(batch, objectBytesMax);
+    }
+
     /// Keeps the offsets of a batch that lost its records.
     void appendEmpty(BatchHeader batch) throws IOException {
         append(Batches.empty(batch.baseOffset(), batch.endOffset(), batch.partitionLeaderEpoch()));

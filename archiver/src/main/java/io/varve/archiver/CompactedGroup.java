@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// Where the compactor knows the keys of a part of the last segment only, that part becomes an
-/// object, and the rest another one, as it was. Owner: the compactor.
+/// object, and the rest another one, as it was. Batches can grow when they are rewritten, so each
+/// of the two may need several objects. Owner: the compactor.
 final class CompactedGroup implements AutoCloseable {
     private static final String REASON = "compacted";
 
@@ -54,6 +55,9 @@ final class CompactedGroup implements AutoCloseable {
 
     /// The first batch of the rest.
     private @Nullable BatchHeader held;
+
+    /// What is left of a batch that did not fit: the next object begins with it.
+    private @Nullable BatchHeader overflow;
 
     private @Nullable BatchHeader last;
     private boolean isLastLeft;
@@ -126,6 +130,11 @@ final class CompactedGroup implements AutoCloseable {
                 return;
             }
             pass(batch);
+            BatchHeader next = overflow;
+            if (next != null) {
+                finish(next.baseOffset());
+                return;
+            }
         }
         SegmentBatches open = reading;
         if (open != null && open.hasNext()) {
@@ -144,7 +153,8 @@ final class CompactedGroup implements AutoCloseable {
 
     private void begin() throws IOException {
         SegmentEntry first = isRest ? segments.getLast() : segments.getFirst();
-        BatchHeader border = held;
+        BatchHeader carried = overflow;
+        BatchHeader border = carried == null ? held : carried;
         temporary.check(segments.stream().mapToLong(SegmentEntry::bytes).sum());
         draft =
                 new CompactedDraft(
@@ -157,6 +167,10 @@ final class CompactedGroup implements AutoCloseable {
                         manifest.topicName(),
                         border == null ? first.baseOffset() : border.baseOffset(),
                         isRest ? required(reading).section().aborted() : List.of());
+        if (carried != null) {
+            required(draft).append(carried.bytes());
+            overflow = null;
+        }
     }
 
     private @Nullable BatchHeader nextBatch() {
@@ -171,11 +185,21 @@ final class CompactedGroup implements AutoCloseable {
     private void pass(BatchHeader batch) throws IOException {
         Optional<ByteBuffer> left = isRest ? Optional.of(batch.bytes()) : compactor.compact(batch);
         if (left.isPresent()) {
-            required(draft).append(left.get());
+            append(left.get());
         }
         isChanged |= left.isEmpty() || !left.get().equals(batch.bytes());
         isLastLeft = left.isPresent();
         last = batch;
+    }
+
+    private void append(ByteBuffer batch) throws IOException {
+        CompactedDraft open = required(draft);
+        if (open.hasRoomFor(batch, context.settings().segments().bytesMax())) {
+            open.append(batch);
+        } else {
+            overflow = BatchHeader.at(batch, batch.position());
+            isChanged = true;
+        }
     }
 
     /// The only segment loses nothing.
@@ -224,7 +248,9 @@ final class CompactedGroup implements AutoCloseable {
         made.add(required(uploaded));
         upload = null;
         closeDraft();
-        if (held == null) {
+        if (overflow != null) {
+            become(State.READING);
+        } else if (held == null) {
             become(State.REPLACING);
         } else {
             isRest = true;

@@ -29,8 +29,10 @@ record MergeRule(long bytesMax, long spanMs) {
 
     private static final int RETENTION_PARTS = 8;
 
-    static MergeRule of(Policy policy) {
-        long bytes = Math.min(BYTES_MAX, policy.segmentBytes());
+    /// @param objectBytesMax the largest size of any segment object. Half of it leaves room for an
+    ///   index that is larger than those of the parts together
+    static MergeRule of(Policy policy, long objectBytesMax) {
+        long bytes = Math.min(Math.min(BYTES_MAX, objectBytesMax / 2), policy.segmentBytes());
         return policy.deletes()
                 ? new MergeRule(
                         Math.min(bytes, part(policy.retentionBytes())), part(policy.retentionMs()))

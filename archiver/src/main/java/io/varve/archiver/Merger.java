@@ -167,7 +167,8 @@ final class Merger implements Stepper {
         if (manifest == null || manifest.generation() != source.shard().generation()) {
             return false;
         }
-        List<SegmentEntry> small = find(manifest, MergeRule.of(policy));
+        List<SegmentEntry> small =
+                find(manifest, MergeRule.of(policy, context.settings().segments().bytesMax()));
         if (small.isEmpty()) {
             done.put(hot.id(), manifest.ref());
             return false;

@@ -33,6 +33,7 @@ final class SegmentDraft implements AutoCloseable {
     private final ByteBuffer room;
     private @Nullable SectionBuilder section;
     private long baseOffset;
+    private boolean isFull;
 
     /// A segment of what the local log holds.
     ///
@@ -72,6 +73,9 @@ final class SegmentDraft implements AutoCloseable {
         return room.clear();
     }
 
+    /// Appends as many batches as fit.
+    ///
+    /// @param objectBytesMax the largest size of the object, with its index
     /// @param headers, records as [SectionBuilder#append(ByteBuffer, SectionBuilder.Records)] takes
     ///   them
     /// @param aborted all aborted transactions between two offsets
@@ -79,6 +83,7 @@ final class SegmentDraft implements AutoCloseable {
             ByteBuffer headers,
             SectionBuilder.Records records,
             long endLimit,
+            long objectBytesMax,
             BiFunction<Long, Long, List<AbortedTxn>> aborted)
             throws IOException {
         SectionBuilder open = section;
@@ -102,7 +107,13 @@ final class SegmentDraft implements AutoCloseable {
             section = open;
         }
         try {
-            open.append(headers, records);
+            ByteBuffer rest = headers.slice();
+            while (rest.hasRemaining() && !isFull) {
+                ByteBuffer fitting = open.fitting(rest, objectBytesMax);
+                isFull = !fitting.hasRemaining();
+                open.append(fitting, records);
+                rest.position(rest.position() + fitting.limit());
+            }
         } catch (IllegalStateException e) {
             throw new CorruptObjectException(
                     "batches do not follow: partition="
@@ -113,6 +124,11 @@ final class SegmentDraft implements AutoCloseable {
                             + e.getMessage(),
                     e);
         }
+    }
+
+    /// Whether a batch did not fit.
+    boolean isFull() {
+        return isFull;
     }
 
     boolean isEmpty() {

@@ -53,7 +53,7 @@ final class SegmentSource {
         long offset = draft.endOffset();
         long end = due.endOffset();
         long room = due.bytesMax() - draft.bytes();
-        if (room <= 0 || offset >= end) {
+        if (room <= 0 || draft.isFull() || offset >= end) {
             return false;
         }
         int bytes = (int) Math.min(room, READ_BYTES);
@@ -66,6 +66,7 @@ final class SegmentSource {
                     block,
                     batch -> draft.isOfLog() ? wholeOf(id, batch) : batch.bytes(),
                     end,
+                    context.settings().segments().bytesMax(),
                     (from, to) -> shadow.abortedIn(id, from, to));
         }
         return block.hasRemaining();

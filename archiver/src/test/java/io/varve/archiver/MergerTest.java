@@ -144,7 +144,8 @@ class MergerTest {
 
     private static MergeRule rule(OptionalLong retentionMs, OptionalLong retentionBytes) {
         return MergeRule.of(
-                new Policy(retentionMs, retentionBytes, 128 << 20, HOUR_MS, false, true));
+                new Policy(retentionMs, retentionBytes, 128 << 20, HOUR_MS, false, true),
+                ArchiveSettings.defaults().segments().bytesMax());
     }
 
     @Test

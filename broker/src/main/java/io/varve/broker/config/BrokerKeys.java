@@ -294,7 +294,7 @@ public final class BrokerKeys {
                 LONG,
                 16 * MIB,
                 Bounds.between(64 * 1024, 512 * MIB),
-                "A journal is written earlier when this much waits.");
+                "A journal is written earlier when this much waits. More than 128 MiB counts as 128 MiB.");
         own(
                 keys,
                 WORKS,
