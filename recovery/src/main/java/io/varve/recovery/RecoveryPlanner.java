@@ -246,14 +246,15 @@ public final class RecoveryPlanner {
                 throws ObjectStoreException {
             TransactionDecisions made =
                     TransactionDecisions.about(
-                            topics.stream().flatMap(topic -> topic.partitions().stream()).toList());
+                            topics.stream().flatMap(topic -> topic.partitions().stream()).toList(),
+                            false);
             if (!made.isEmpty()) {
                 readTopic(
                         histories,
                         topics,
                         TransactionDecisions.TOPIC,
                         "decisions about transactions",
-                        partition -> made.sink());
+                        partition -> made.sink(partition, histories));
             }
             return made;
         }

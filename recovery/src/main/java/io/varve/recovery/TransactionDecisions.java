@@ -1,35 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.recovery;
 
-import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.batch.BatchHeader;
-import io.varve.manifest.batch.Batches;
+import io.varve.manifest.state.PartitionLedger;
 import io.varve.manifest.state.ProducerState;
-import java.nio.ByteBuffer;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
+import io.varve.recovery.CoordinatorEntry.Producer;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
-import org.apache.kafka.coordinator.common.runtime.Deserializer;
-import org.apache.kafka.coordinator.transaction.TransactionCoordinatorRecordSerde;
 import org.apache.kafka.coordinator.transaction.TransactionState;
-import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue;
-import org.jspecify.annotations.Nullable;
 
-/// What the coordinators decided about transactions that are open in restored partitions, read from
-/// the records of `__transaction_state` in the bucket. The cluster was lost before their markers
-/// were there.
+/// Decides which of the transactions that are open in restored partitions are committed, from the
+/// records of `__transaction_state` in the bucket. No time is looked at.
 ///
-/// A producer that keeps its epoch may have several transactions to which an open one can belong:
-/// it is the one that was under way when the producer's last batch was written. Clocks of brokers
-/// may differ, so the nearest one counts.
+/// If a partition and its coordinator end at the same instant (at a cut, or in one shard), the open
+/// transaction is the coordinator's newest one. Otherwise either may be ahead of the other by any
+/// number of transactions, and only an epoch that had a single transaction (KIP-890) identifies it.
+/// Everything else is aborted.
 ///
 /// Partitions of the topic may be taken in by several threads, each by one at a time.
 final class TransactionDecisions {
@@ -37,54 +27,37 @@ final class TransactionDecisions {
     static final String TOPIC = "__transaction_state";
 
     /// For a restore that does not look: whatever is open is aborted.
-    static final TransactionDecisions NONE = new TransactionDecisions(Set.of());
+    static final TransactionDecisions NONE = new TransactionDecisions(Set.of(), false);
 
-    /// First version of the protocol in which ending a transaction changes the producer's epoch.
-    private static final short BUMPS_EPOCH = 2;
-
-    private static final short EPOCH_MAX = Short.MAX_VALUE - 1;
-
-    private final TransactionCoordinatorRecordSerde serde = new TransactionCoordinatorRecordSerde();
     private final Set<Long> wanted;
-    private final Map<Long, Map<Long, Past>> byProducer =
-            new ConcurrentHashMap<>(); // then by start
+    private final boolean atCut;
+    private final Map<Long, Newest> newest = new ConcurrentHashMap<>();
 
-    /// A transaction as its newest record tells.
-    ///
-    /// @param epoch of the producer while it wrote
-    /// @param partitions empty when no record that is left tells them
-    /// @param decidedMs [Long#MAX_VALUE] while it is not decided
-    private record Past(
-            short epoch,
-            Set<TopicPartition> partitions,
-            long startMs,
-            long decidedMs,
-            boolean committed) {
-        boolean mayBe(TopicPartition partition, ProducerState open) {
-            return epoch == open.producerEpoch()
-                    && (partitions.isEmpty() || partitions.contains(partition));
-        }
+    /// Epochs that a commit has ended.
+    private final Map<Producer, Set<TopicPartition>> committed = new ConcurrentHashMap<>();
 
-        /// How far a time is from when it was under way.
-        long distanceMs(long timeMs) {
-            return Math.max(0, Math.max(startMs - timeMs, timeMs - decidedMs));
-        }
-    }
+    /// Epochs in which a transaction ended and the producer went on.
+    private final Set<Producer> shared = ConcurrentHashMap.newKeySet();
 
-    private TransactionDecisions(Set<Long> wanted) {
+    private record Newest(CoordinatorEntry entry, Coordinator coordinator) {}
+
+    private TransactionDecisions(Set<Long> wanted, boolean atCut) {
         this.wanted = wanted;
+        this.atCut = atCut;
     }
 
     /// Knows nothing yet.
     ///
     /// @param partitions in which transactions may be open
-    static TransactionDecisions about(List<PartitionPlan> partitions) {
+    /// @param atCut whether they and `__transaction_state` are of one instant
+    static TransactionDecisions about(List<PartitionPlan> partitions, boolean atCut) {
         return new TransactionDecisions(
                 partitions.stream()
                         .flatMap(partition -> partition.state().producers().stream())
                         .filter(producer -> producer.openTxnFirstOffset().isPresent())
                         .map(ProducerState::producerId)
-                        .collect(Collectors.toSet()));
+                        .collect(Collectors.toSet()),
+                atCut);
     }
 
     /// Whether nothing is open.
@@ -94,105 +67,80 @@ final class TransactionDecisions {
 
     /// Takes the batches of one partition of the topic, in order. All transactions of a producer
     /// are in one of them.
-    PartitionContent.BatchSink sink() {
-        return batch -> {
-            take(batch);
-            return true;
-        };
+    ///
+    /// @param shards tell which partitions end together with this one; not used at a cut
+    PartitionContent.BatchSink sink(PartitionPlan partition, List<ShardHistory> shards) {
+        return new Coordinator(partition, shards);
     }
 
-    private void take(BatchHeader batch) {
-        if (batch.isControl()) {
-            return;
+    /// Whether two partitions are restored to the end of the same shard's journals.
+    static boolean endTogether(List<ShardHistory> shards, PartitionPlan one, PartitionPlan other) {
+        return shards.stream().anyMatch(shard -> endsWith(shard, one) && endsWith(shard, other));
+    }
+
+    private static boolean endsWith(ShardHistory shard, PartitionPlan partition) {
+        PartitionLedger ledger = shard.ledgers().get(partition.id());
+        return ledger != null && ledger.highWatermark() == partition.endOffset();
+    }
+
+    /// One partition of the topic.
+    private final class Coordinator implements PartitionContent.BatchSink {
+        private final PartitionPlan plan;
+        private final List<ShardHistory> shards;
+        private long readEnd;
+
+        Coordinator(PartitionPlan plan, List<ShardHistory> shards) {
+            this.plan = plan;
+            this.shards = shards;
         }
-        for (Record record : Batches.records(batch.bytes()).records()) {
-            TransactionLogValue value = decode(record);
-            if (value != null) {
-                take(value);
+
+        @Override
+        public boolean take(BatchHeader batch) {
+            for (CoordinatorEntry entry : CoordinatorEntry.in(batch)) {
+                if (wanted.contains(entry.writer().id())) {
+                    newest.put(entry.writer().id(), new Newest(entry, this));
+                    note(entry);
+                }
             }
+            readEnd = batch.endOffset();
+            return true;
+        }
+
+        /// Whether damage may hide a record that is newer than this one.
+        boolean mayHaveMoreThan(CoordinatorEntry entry) {
+            return readEnd < plan.endOffset()
+                    || plan.lost().stream().anyMatch(lost -> lost.endOffset() > entry.offset());
         }
     }
 
-    /// @return null when the record forgets a transactional id, or is of an unknown kind
-    private @Nullable TransactionLogValue decode(Record record) {
-        ByteBuffer key = record.key();
-        if (key == null) {
-            throw new CorruptObjectException(
-                    "transaction record without a key: offset=" + record.offset());
+    private void note(CoordinatorEntry entry) {
+        if (entry.endsEpoch() && entry.commits()) {
+            committed.putIfAbsent(entry.writer(), entry.partitions());
+        } else if (!entry.endsEpoch() && (entry.commits() || entry.aborts())) {
+            shared.add(entry.writer());
         }
-        try {
-            CoordinatorRecord decoded = serde.deserialize(key, record.value());
-            return decoded.value() == null ? null : (TransactionLogValue) decoded.value().message();
-        } catch (Deserializer.UnknownRecordTypeException e) {
-            return null;
-        } catch (RuntimeException e) {
-            throw new CorruptObjectException(
-                    "transaction record cannot be read: offset=" + record.offset(), e);
-        }
-    }
-
-    private void take(TransactionLogValue value) {
-        TransactionState state = TransactionState.fromId(value.transactionStatus());
-        boolean committed =
-                state == TransactionState.PREPARE_COMMIT
-                        || state == TransactionState.COMPLETE_COMMIT;
-        boolean decided =
-                committed
-                        || state == TransactionState.PREPARE_ABORT
-                        || state == TransactionState.COMPLETE_ABORT;
-        if (!decided && state != TransactionState.ONGOING) {
-            return;
-        }
-        long producerId = value.producerId();
-        short epoch = value.producerEpoch();
-        if (decided && value.clientTransactionVersion() >= BUMPS_EPOCH) {
-            boolean newId = epoch == 0;
-            producerId = newId ? value.previousProducerId() : producerId;
-            epoch = newId ? EPOCH_MAX : (short) (epoch - 1);
-        }
-        if (!wanted.contains(producerId)) {
-            return;
-        }
-        Map<Long, Past> known = byProducer.computeIfAbsent(producerId, _ -> new HashMap<>());
-        long startMs = value.transactionStartTimestampMs();
-        Past before = known.get(startMs);
-        Set<TopicPartition> partitions = partitions(value);
-        known.put(
-                startMs,
-                new Past(
-                        epoch,
-                        partitions.isEmpty() && before != null ? before.partitions() : partitions,
-                        startMs,
-                        !decided
-                                ? Long.MAX_VALUE
-                                : before != null && before.decidedMs() != Long.MAX_VALUE
-                                        ? before.decidedMs()
-                                        : value.transactionLastUpdateTimestampMs(),
-                        committed));
-    }
-
-    private static Set<TopicPartition> partitions(TransactionLogValue value) {
-        Set<TopicPartition> partitions = new HashSet<>();
-        if (value.transactionPartitions() != null) {
-            value.transactionPartitions()
-                    .forEach(topic ->
-                            topic.partitionIds()
-                                    .forEach(id ->
-                                            partitions.add(new TopicPartition(topic.topic(), id))));
-        }
-        return partitions;
     }
 
     /// Whether the transaction that a producer has open in a partition was to be committed.
     boolean isCommitted(PartitionPlan plan, ProducerState open) {
         TopicPartition partition = new TopicPartition(plan.topicName(), plan.id().partition());
-        return byProducer.getOrDefault(open.producerId(), Map.of()).values().stream()
-                .filter(past -> past.mayBe(partition, open))
-                .min(
-                        Comparator.comparingLong(
-                                        (Past past) -> past.distanceMs(open.lastTimestampMs()))
-                                .thenComparing(Comparator.comparingLong(Past::startMs).reversed()))
-                .map(Past::committed)
-                .orElse(false);
+        Producer writer = new Producer(open.producerId(), open.producerEpoch());
+        Newest last = newest.get(writer.id());
+        if (last == null) {
+            return false;
+        }
+        Coordinator coordinator = last.coordinator();
+        if (atCut || endTogether(coordinator.shards, coordinator.plan, plan)) {
+            CoordinatorEntry entry = last.entry();
+            return entry.state() == TransactionState.PREPARE_COMMIT
+                    && entry.writer().equals(writer)
+                    && entry.partitions().contains(partition)
+                    && (entry.endsEpoch() || !coordinator.mayHaveMoreThan(entry));
+        }
+        // Compaction may have left only the last record of a transaction, which names no partition.
+        Set<TopicPartition> named = committed.get(writer);
+        return named != null
+                && (named.isEmpty() || named.contains(partition))
+                && !shared.contains(writer);
     }
 }

@@ -1,187 +1,167 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.recovery;
 
+import static io.varve.manifest.state.BatchFacts.Kind.ABORT_MARKER;
+import static io.varve.manifest.state.BatchFacts.Kind.COMMIT_MARKER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.manifest.PartitionId;
 import io.varve.manifest.state.BatchFacts;
-import io.varve.objectstore.memory.MemoryObjectStore;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Random;
-import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.record.internal.ControlRecordType;
-import org.apache.kafka.common.record.internal.EndTransactionMarker;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
-import org.apache.kafka.coordinator.transaction.TransactionCoordinatorRecordSerde;
-import org.apache.kafka.coordinator.transaction.TransactionState;
-import org.apache.kafka.coordinator.transaction.generated.TransactionLogKey;
-import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue;
-import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue.PartitionsSchema;
-import org.apache.kafka.server.common.ApiMessageAndVersion;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// A restore ends what was open as its coordinator had decided.
+/// A restore commits an open transaction only if the bucket proves that it was to be committed.
 class TransactionDecisionsTest {
-    private static final long PRODUCER = 91;
+    private static final int LAST_EPOCH = Short.MAX_VALUE - 1;
 
-    private final ManualClock clock = new ManualClock();
-    private final MemoryObjectStore store = new MemoryObjectStore(clock);
-    private final BucketBuilder cluster = new BucketBuilder(store, clock, new Random(4));
-    private final TransactionCoordinatorRecordSerde serde = new TransactionCoordinatorRecordSerde();
-    private long startMs;
-
-    @BeforeEach
-    void live() throws Exception {
-        cluster.found(1);
-        cluster.createTopic("orders", 2, Map.of());
-        cluster.createTopic(TransactionDecisions.TOPIC, 1, Map.of());
-    }
-
-    private void begin() throws Exception {
-        clock.pass(Duration.ofMillis(5));
-        startMs = clock.millis();
-        state(TransactionState.ONGOING, 0, 0, List.of(0));
-        clock.pass(Duration.ofMillis(5));
-    }
-
-    /// A record as the coordinator writes it.
-    private void state(TransactionState state, int epoch, int version, List<Integer> partitions)
+    /// What a restore writes behind the restored end of a partition.
+    private static List<BatchFacts.Kind> markers(TransactionalCluster cluster, int partition)
             throws Exception {
-        clock.pass(Duration.ofMillis(5));
-        CoordinatorRecord record =
-                CoordinatorRecord.record(
-                        new TransactionLogKey().setTransactionalId("t"),
-                        new ApiMessageAndVersion(
-                                new TransactionLogValue()
-                                        .setProducerId(PRODUCER)
-                                        .setProducerEpoch((short) epoch)
-                                        .setTransactionStatus(state.id())
-                                        .setTransactionPartitions(
-                                                partitions.isEmpty()
-                                                        ? List.of()
-                                                        : List.of(
-                                                                new PartitionsSchema()
-                                                                        .setTopic("orders")
-                                                                        .setPartitionIds(
-                                                                                partitions)))
-                                        .setTransactionStartTimestampMs(startMs)
-                                        .setTransactionLastUpdateTimestampMs(clock.millis())
-                                        .setClientTransactionVersion((short) version),
-                                (short) 1));
-        append(
-                TransactionDecisions.TOPIC,
-                MemoryRecords.withRecords(
-                        Compression.NONE,
-                        new SimpleRecord(
-                                clock.millis(),
-                                serde.serializeKey(record),
-                                serde.serializeValue(record))));
-    }
-
-    private void append(String topic, MemoryRecords batch) throws Exception {
-        PartitionId id = cluster.id(topic, 0);
-        cluster.append(cluster.shardOf(id), id, batch.buffer());
-    }
-
-    private void marker(ControlRecordType type) throws Exception {
-        append(
-                "orders",
-                MemoryRecords.withEndTransactionMarker(
-                        clock.millis(), PRODUCER, (short) 0, new EndTransactionMarker(type, 0)));
-    }
-
-    /// What the restore writes behind the restored end.
-    private List<BatchFacts.Kind> markersOfTheRestore() throws Exception {
-        cluster.journalAll();
-        long end = cluster.journaledEnds.get(cluster.id("orders", 0));
-        clock.pass(Duration.ofMinutes(5));
-        var _ =
-                new RecoveryRun(
-                                store,
-                                RecoveryOptions.careful("test-run").withForce(),
-                                clock,
-                                step -> {})
-                        .run();
+        long end = cluster.bucket.journaledEnds.get(cluster.bucket.id("orders", partition));
+        cluster.restore();
         List<BatchFacts.Kind> markers = new ArrayList<>();
-        new PartitionContent(
-                        store, RecoveryPlanner.plan(store).partition("orders", 0).orElseThrow())
-                .read(
-                        end,
-                        batch -> {
-                            markers.add(batch.facts().kind());
-                            return true;
-                        });
+        RecoveryPlan plan = RecoveryPlanner.plan(cluster.store);
+        new PartitionContent(cluster.store, plan.partition("orders", partition).orElseThrow())
+                .read(end, batch -> markers.add(batch.facts().kind()));
         return markers;
+    }
+
+    /// The decision about partition 1 if all shards end now.
+    private static boolean isCommittedAtCut(TransactionalCluster cluster) throws Exception {
+        cluster.bucket.journalAll();
+        RecoveryPlan plan = RecoveryPlanner.plan(cluster.store);
+        TransactionDecisions decisions = TransactionDecisions.about(plan.partitions(), true);
+        PartitionPlan coordinator = plan.partition(TransactionDecisions.TOPIC, 0).orElseThrow();
+        new PartitionContent(cluster.store, coordinator)
+                .read(0, decisions.sink(coordinator, List.of()));
+        PartitionPlan orders = plan.partition("orders", 1).orElseThrow();
+        return decisions.isCommitted(orders, orders.state().producers().getFirst());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anAbortThatTheCoordinatorsJournalLacksDoesNotBecomeTheCommitBeforeIt(boolean kip890)
+            throws Exception {
+        TransactionalCluster cluster = new TransactionalCluster(kip890);
+        cluster.transact(true, 1);
+        cluster.journalCoordinator();
+        cluster.begin(1);
+        cluster.journal(1);
+        cluster.decide(false, 1);
+
+        assertThat(markers(cluster, 1)).containsExactly(ABORT_MARKER);
+    }
+
+    @Test
+    void aCommitUnderWayInAnotherShardProvesNothingIfTheProducerKeepsItsEpoch() throws Exception {
+        TransactionalCluster cluster = new TransactionalCluster(false);
+        cluster.begin(1);
+        cluster.decide(true, 1);
+        cluster.journalCoordinator();
+        cluster.complete(true, 1);
+        cluster.begin(1);
+        cluster.journal(1);
+
+        assertThat(markers(cluster, 1)).containsExactly(ABORT_MARKER);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCommitUnderWayInTheSameShardIsFinished(boolean kip890) throws Exception {
+        TransactionalCluster cluster = new TransactionalCluster(kip890);
+        cluster.transact(false, 0);
+        cluster.begin(0);
+        cluster.decide(true, 0);
+        cluster.journalCoordinator();
+
+        assertThat(markers(cluster, 0)).containsExactly(COMMIT_MARKER);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, LAST_EPOCH})
+    void theEpochFindsACommitThatTheCoordinatorHasLeftBehind(int epoch) throws Exception {
+        TransactionalCluster cluster = new TransactionalCluster(true, epoch);
+        cluster.begin(1);
+        cluster.journal(1);
+        cluster.decide(true, 1);
+        cluster.complete(true, 1);
+        cluster.transact(false, 1);
+        cluster.journalCoordinator();
+
+        assertThat(markers(cluster, 1)).containsExactly(COMMIT_MARKER);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLaterCommitDoesNotUndoAnAbort(boolean kip890) throws Exception {
+        TransactionalCluster cluster = new TransactionalCluster(kip890);
+        cluster.begin(1);
+        cluster.journal(1);
+        cluster.decide(false, 1);
+        cluster.complete(false, 1);
+        cluster.begin(1);
+        cluster.decide(true, 1);
+        cluster.journalCoordinator();
+
+        assertThat(markers(cluster, 1)).containsExactly(ABORT_MARKER);
     }
 
     @Test
     void anOpenTransactionWhoseFirstRecordsWereDeletedIsAborted() throws Exception {
-        begin();
-        cluster.appendTransactional("orders", 0, 2, PRODUCER, 0);
-        cluster.appendTransactional("orders", 0, 2, PRODUCER, 2);
-        cluster.moveLogStart("orders", 0, 2);
+        TransactionalCluster cluster = new TransactionalCluster(false);
+        cluster.begin(0);
+        cluster.write(0);
+        cluster.bucket.moveLogStart("orders", 0, 1);
+        cluster.bucket.journalAll();
 
-        assertThat(markersOfTheRestore()).containsExactly(BatchFacts.Kind.ABORT_MARKER);
+        assertThat(markers(cluster, 0)).containsExactly(ABORT_MARKER);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void atACutOnlyAPreparedCommitCommits(boolean kip890) throws Exception {
+        TransactionalCluster cluster = new TransactionalCluster(kip890);
+        cluster.transact(true, 1);
+
+        cluster.begin(1);
+        assertThat(isCommittedAtCut(cluster)).isFalse();
+        cluster.decide(false, 1);
+        assertThat(isCommittedAtCut(cluster)).isFalse();
+        cluster.complete(false, 1);
+        cluster.begin(1);
+        cluster.decide(true, 1);
+        assertThat(isCommittedAtCut(cluster)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void atACutACommitThatDoesNotNameThePartitionDoesNotCount(boolean kip890) throws Exception {
+        TransactionalCluster cluster = new TransactionalCluster(kip890);
+        cluster.write(1);
+        cluster.begin(2);
+        cluster.decide(true, 2);
+
+        assertThat(isCommittedAtCut(cluster)).isFalse();
     }
 
     @Test
-    void whatWasToBeCommittedIsCommitted() throws Exception {
-        begin();
-        cluster.appendTransactional("orders", 0, 2, PRODUCER, 0);
-        state(TransactionState.PREPARE_COMMIT, 1, 2, List.of(0));
+    void atACutTheCommitOfALaterEpochDoesNotCount() throws Exception {
+        TransactionalCluster cluster = new TransactionalCluster(true);
+        cluster.write(1);
+        cluster.transact(false, 2);
+        cluster.decide(true, 1);
 
-        assertThat(markersOfTheRestore()).containsExactly(BatchFacts.Kind.COMMIT_MARKER);
+        assertThat(isCommittedAtCut(cluster)).isFalse();
     }
 
     @Test
-    void whatWasToBeAbortedOrWasNotDecidedIsAborted() throws Exception {
-        begin();
-        cluster.appendTransactional("orders", 0, 2, PRODUCER, 0);
+    void atACutTheLastEpochOfAProducerIdCommits() throws Exception {
+        TransactionalCluster cluster = new TransactionalCluster(true, LAST_EPOCH);
+        cluster.begin(1);
+        cluster.decide(true, 1);
 
-        assertThat(markersOfTheRestore()).containsExactly(BatchFacts.Kind.ABORT_MARKER);
-    }
-
-    /// The partition's shard was journaled before the marker came, that of the coordinator later.
-    @Test
-    void whatIsCompleteCountsToo() throws Exception {
-        begin();
-        cluster.appendTransactional("orders", 0, 2, PRODUCER, 0);
-        state(TransactionState.PREPARE_COMMIT, 0, 0, List.of(0));
-        state(TransactionState.COMPLETE_COMMIT, 0, 0, List.of());
-
-        assertThat(markersOfTheRestore()).containsExactly(BatchFacts.Kind.COMMIT_MARKER);
-    }
-
-    @Test
-    void aProducerThatKeepsItsEpochIsJudgedByTheTransactionThatWasUnderWay() throws Exception {
-        begin();
-        cluster.appendTransactional("orders", 0, 1, PRODUCER, 0);
-        state(TransactionState.PREPARE_COMMIT, 0, 0, List.of(0));
-        marker(ControlRecordType.COMMIT);
-        state(TransactionState.COMPLETE_COMMIT, 0, 0, List.of());
-        begin();
-        cluster.appendTransactional("orders", 0, 1, PRODUCER, 1);
-        state(TransactionState.PREPARE_ABORT, 0, 0, List.of(0));
-        state(TransactionState.COMPLETE_ABORT, 0, 0, List.of());
-        begin();
-
-        assertThat(markersOfTheRestore()).containsExactly(BatchFacts.Kind.ABORT_MARKER);
-    }
-
-    @Test
-    void theNextTransactionDoesNotUndoTheDecisionAboutTheLast() throws Exception {
-        begin();
-        cluster.appendTransactional("orders", 0, 1, PRODUCER, 0);
-        state(TransactionState.PREPARE_COMMIT, 0, 0, List.of(0));
-        state(TransactionState.COMPLETE_COMMIT, 0, 0, List.of());
-        begin();
-
-        assertThat(markersOfTheRestore()).containsExactly(BatchFacts.Kind.COMMIT_MARKER);
+        assertThat(isCommittedAtCut(cluster)).isTrue();
     }
 }

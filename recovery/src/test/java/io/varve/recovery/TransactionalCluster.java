@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.varve.recovery;
+
+import io.varve.manifest.PartitionId;
+import io.varve.objectstore.memory.MemoryObjectStore;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.transaction.TransactionCoordinatorRecordSerde;
+import org.apache.kafka.coordinator.transaction.TransactionState;
+import org.apache.kafka.coordinator.transaction.generated.TransactionLogKey;
+import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue;
+import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue.PartitionsSchema;
+import org.apache.kafka.server.common.ApiMessageAndVersion;
+
+/// A bucket without cuts, with one transactional producer. Partition `n` of `orders` is in shard `n
+/// + 1`; the coordinator shares shard 1 with partition 0.
+///
+/// Owner: the test's thread.
+final class TransactionalCluster {
+    static final long PRODUCER = 91;
+    static final int COORDINATOR_SHARD = 1;
+
+    final ManualClock clock = new ManualClock();
+    final MemoryObjectStore store = new MemoryObjectStore(clock);
+    final BucketBuilder bucket = new BucketBuilder(store, clock, new Random(4));
+    private final TransactionCoordinatorRecordSerde serde = new TransactionCoordinatorRecordSerde();
+    private final Map<Integer, Integer> sequences = new HashMap<>();
+    private final boolean kip890;
+    private long producerId = PRODUCER;
+    private long previousProducerId = -1;
+    private int epoch;
+
+    /// How far the coordinator's clock is ahead of the others.
+    long skewMs;
+
+    TransactionalCluster(boolean kip890) throws IOException {
+        this(kip890, 0);
+    }
+
+    TransactionalCluster(boolean kip890, int epoch) throws IOException {
+        this.kip890 = kip890;
+        this.epoch = epoch;
+        bucket.found(3);
+        bucket.createTopic("orders", 3, Map.of());
+        bucket.createTopic(TransactionDecisions.TOPIC, 1, Map.of());
+        state(TransactionState.EMPTY);
+        bucket.journalAll();
+    }
+
+    /// A whole transaction with a record in each of the partitions.
+    void transact(boolean commit, int... partitions) throws IOException {
+        begin(partitions);
+        decide(commit, partitions);
+        complete(commit, partitions);
+    }
+
+    /// Adds the partitions and writes a record to each.
+    void begin(int... partitions) throws IOException {
+        state(TransactionState.ONGOING, partitions);
+        for (int partition : partitions) {
+            write(partition);
+        }
+    }
+
+    void write(int partition) throws IOException {
+        append(
+                "orders",
+                partition,
+                MemoryRecords.withTransactionalRecords(
+                        Compression.NONE,
+                        producerId,
+                        (short) epoch,
+                        sequences.merge(partition, 1, Integer::sum) - 1,
+                        new SimpleRecord(clock.millis(), new byte[1])));
+    }
+
+    void decide(boolean commit, int... partitions) throws IOException {
+        if (kip890) {
+            epoch++;
+            sequences.clear();
+        }
+        state(
+                commit ? TransactionState.PREPARE_COMMIT : TransactionState.PREPARE_ABORT,
+                partitions);
+    }
+
+    /// Writes the markers and the coordinator's last record.
+    void complete(boolean commit, int... partitions) throws IOException {
+        for (int partition : partitions) {
+            marker(commit, partition);
+        }
+        if (epoch == Short.MAX_VALUE) {
+            previousProducerId = producerId++;
+            epoch = 0;
+        }
+        state(commit ? TransactionState.COMPLETE_COMMIT : TransactionState.COMPLETE_ABORT);
+    }
+
+    void marker(boolean commit, int partition) throws IOException {
+        ControlRecordType type = commit ? ControlRecordType.COMMIT : ControlRecordType.ABORT;
+        append(
+                "orders",
+                partition,
+                MemoryRecords.withEndTransactionMarker(
+                        clock.millis(),
+                        producerId,
+                        (short) epoch,
+                        new EndTransactionMarker(type, 0)));
+    }
+
+    private void state(TransactionState state, int... partitions) throws IOException {
+        PartitionsSchema orders =
+                new PartitionsSchema()
+                        .setTopic("orders")
+                        .setPartitionIds(Arrays.stream(partitions).boxed().toList());
+        TransactionLogValue value =
+                new TransactionLogValue()
+                        .setProducerId(producerId)
+                        .setPreviousProducerId(previousProducerId)
+                        .setProducerEpoch((short) epoch)
+                        .setTransactionStatus(state.id())
+                        .setTransactionPartitions(
+                                partitions.length == 0 ? List.of() : List.of(orders))
+                        .setTransactionLastUpdateTimestampMs(clock.millis() + skewMs)
+                        .setClientTransactionVersion((short) (kip890 ? 2 : 0));
+        CoordinatorRecord record =
+                CoordinatorRecord.record(
+                        new TransactionLogKey().setTransactionalId("t"),
+                        new ApiMessageAndVersion(value, (short) 1));
+        append(
+                TransactionDecisions.TOPIC,
+                0,
+                MemoryRecords.withRecords(
+                        Compression.NONE,
+                        new SimpleRecord(
+                                clock.millis() + skewMs,
+                                serde.serializeKey(record),
+                                serde.serializeValue(record))));
+    }
+
+    private void append(String topic, int partition, MemoryRecords batch) throws IOException {
+        PartitionId id = bucket.id(topic, partition);
+        bucket.append(bucket.shardOf(id), id, batch.buffer());
+        clock.pass(Duration.ofMillis(5));
+    }
+
+    /// Journals the shard of a partition of `orders`.
+    void journal(int partition) throws IOException {
+        bucket.journal(partition + 1);
+    }
+
+    void journalCoordinator() throws IOException {
+        bucket.journal(COORDINATOR_SHARD);
+    }
+
+    void restore() throws Exception {
+        clock.pass(Duration.ofMinutes(5));
+        RecoveryOptions options = RecoveryOptions.careful("test-run").withForce();
+        var _ = new RecoveryRun(store, options, clock, _ -> {}).run();
+    }
+}
