@@ -9,7 +9,6 @@ import java.io.PrintStream;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,8 +32,8 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/// Runs a test class, or `CLASS#METHOD`. What fails runs once more: on a busy machine many of Kafka's
-/// tests miss their time limits. Prints each test that failed twice.
+/// Runs a test class, or `CLASS#METHOD`. A test that missed a time limit runs once more, as many of
+/// Kafka's do on a busy machine, unless it waited for data. Prints each test that failed.
 ///
 ///     RunTests REASONS LEFT-OUT TEST
 ///
@@ -43,6 +42,13 @@ import org.junit.platform.launcher.core.LauncherFactory;
 final class RunTests implements TestExecutionListener {
     private static final int SHOWN = 300;
     private static final int MINUTES_MAX = 4;
+
+    private static final Pattern LATE =
+            Pattern.compile("(?i)TimeoutException|InterruptedException|timed out|not met within");
+
+    /// Lost data looks like a time-out to a test that waits for it.
+    private static final Pattern ABOUT_DATA =
+            Pattern.compile("(?i)\\b(records?|messages?|offsets?|consum(e|ed|ing))\\b");
 
     /// What the tests print goes to the log: it would run into the lines of results.
     private static final PrintStream RESULTS = System.out;
@@ -94,13 +100,20 @@ final class RunTests implements TestExecutionListener {
         System.setOut(System.err);
         RunTests tests = new RunTests(Path.of(arguments[0]), Path.of(arguments[1]));
         tests.run(select(arguments[2]));
-        List<String> again = new ArrayList<>(tests.failures.keySet());
+        List<String> again =
+                tests.failures.keySet().stream()
+                        .filter(id -> wasOnlyLate(tests.failures.get(id)))
+                        .toList();
         if (!again.isEmpty()) {
             RESULTS.println("again: " + again.size());
-            tests.failures.clear();
+            again.forEach(tests.failures::remove);
             tests.run(again.stream().map(id -> selectUniqueId(id)).toList());
         }
         System.exit(tests.report(arguments[2]) ? 0 : 1);
+    }
+
+    private static boolean wasOnlyLate(String failure) {
+        return LATE.matcher(failure).find() && !ABOUT_DATA.matcher(failure).find();
     }
 
     /// A class, or its methods of one name, whatever arguments they take.

@@ -22,7 +22,7 @@ class ClusterSimulationTest {
     void whateverHappensNothingAcknowledgedIsLostAndTheBucketRestoresIt() throws Exception {
         Long replayed = Long.getLong("sim.seed");
         long seeds = Long.getLong("sim.seeds", replayed != null ? 1 : SEEDS);
-        long first = replayed != null ? replayed : System.nanoTime() & 0xffff_ffffL;
+        long first = FirstSeed.get();
         System.out.println("lives of the seeds " + first + " to " + (first + seeds - 1));
         for (long seed = first; seed < first + seeds; seed++) {
             live(seed);

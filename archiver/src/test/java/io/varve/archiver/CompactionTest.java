@@ -320,7 +320,7 @@ class CompactionTest {
 
     @Test
     void aRandomLifeKeepsWhatEachKeyIsNow() throws Exception {
-        long firstSeed = Long.getLong("sim.seed", System.nanoTime() & 0xffff_ffffL);
+        long firstSeed = FirstSeed.get();
         long runs = Long.getLong("sim.seed") != null ? 1 : Long.getLong("sim.seeds", 40);
         for (int run = 0; run < runs; run++) {
             long seed = firstSeed + run;

@@ -189,7 +189,7 @@ class CrashTest {
 
     @Test
     void aRandomLifeLosesNothing() throws Exception {
-        long firstSeed = Long.getLong("sim.seed", System.nanoTime() & 0xffff_ffffL);
+        long firstSeed = FirstSeed.get();
         int runs = Long.getLong("sim.seed") != null ? 1 : 25;
         for (int run = 0; run < runs; run++) {
             long seed = firstSeed + run;

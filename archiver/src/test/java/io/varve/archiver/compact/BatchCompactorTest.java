@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.archiver.FirstSeed;
 import io.varve.manifest.batch.BatchHeader;
 import io.varve.manifest.batch.Batches;
 import io.varve.manifest.batch.CorruptBatchException;
@@ -57,7 +58,7 @@ class BatchCompactorTest {
     @Test
     void whatIsLeftIsWhatKafkasCleanerLeaves() throws Exception {
         Long replayed = Long.getLong("sim.seed");
-        long first = replayed != null ? replayed : System.nanoTime() & 0xffff_ffffL;
+        long first = FirstSeed.get();
         long seeds = replayed != null ? 1 : Long.getLong("sim.seeds", SEEDS);
         for (long seed = first; seed < first + seeds; seed++) {
             try {

@@ -31,7 +31,10 @@ class ShardSimulationTest {
     void whateverHappensWhatWasAcknowledgedIsReadable() throws Exception {
         Long replayed = Long.getLong("sim.seed");
         long seeds = replayed != null ? 1 : Long.getLong("sim.seeds", SEEDS);
-        long first = replayed != null ? replayed : System.nanoTime() & 0xffff_ffffL;
+        long first =
+                replayed != null
+                        ? replayed
+                        : Long.getLong("sim.first", System.nanoTime() & 0xffff_ffffL);
         Tally tally = new Tally();
         for (long seed = first; seed < first + seeds; seed++) {
             live(seed, tally);

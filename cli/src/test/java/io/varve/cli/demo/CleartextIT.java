@@ -4,6 +4,7 @@ package io.varve.cli.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.cli.durability.Program;
+import io.varve.cli.durability.SeededRecords;
 import io.varve.cli.faults.net.Links;
 import io.varve.cli.faults.net.Peers;
 import io.varve.cli.faults.net.TcpProxy;
@@ -15,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,7 +52,7 @@ class CleartextIT {
         Path brokers = Files.createDirectory(folder.resolve("brokers"));
         Path bucket = Files.createDirectory(folder.resolve("bucket"));
         List<TcpProxy> proxies = new ArrayList<>();
-        long seed = new SplittableRandom().nextLong();
+        long seed = SeededRecords.drawSeed();
         try (Demo demo =
                 new Demo(
                         new DemoCluster(

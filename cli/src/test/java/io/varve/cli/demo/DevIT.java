@@ -3,6 +3,7 @@ package io.varve.cli.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.cli.durability.SeededRecords;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -40,7 +41,7 @@ class DevIT {
 
     @Test
     void whatWasAcknowledgedSurvivesKillAndStop() throws Exception {
-        long seed = new java.security.SecureRandom().nextLong();
+        long seed = SeededRecords.drawSeed();
         SplittableRandom random = new SplittableRandom(seed);
         Truth truth = new Truth();
         Path data = folder.resolve("data");

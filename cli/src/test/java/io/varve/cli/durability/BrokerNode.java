@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /// A broker of ours, `varve server start`, on a data directory, with a configuration: started,
@@ -142,10 +143,14 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     public void awaitReady() throws IOException {
-        Awaitility.await()
-                .atMost(READY_LIMIT)
-                .pollInterval(Duration.ofMillis(20))
-                .until(() -> ready() || !alive());
+        try {
+            Awaitility.await()
+                    .atMost(READY_LIMIT)
+                    .pollInterval(Duration.ofMillis(20))
+                    .until(() -> ready() || !alive());
+        } catch (ConditionTimeoutException _) {
+            throw new ProcessTimeout("not ready in " + READY_LIMIT + "; its log: " + lastWords());
+        }
         assertThat(ready()).as("ready; its log: " + lastWords()).isTrue();
     }
 

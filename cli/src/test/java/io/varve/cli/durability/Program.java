@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.cli.durability;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.varve.cli.shell.ThisProgram;
 import java.io.File;
 import java.io.IOException;
@@ -90,8 +88,8 @@ public final class Program {
         boolean ended = process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);
         if (!ended) {
             kill(process);
+            throw new ProcessTimeout("not ended in " + limit + ": " + Files.readString(err));
         }
-        assertThat(ended).as("ended in " + limit + ": " + Files.readString(err)).isTrue();
         return Ended.of(process.exitValue(), Files.readString(out), Files.readString(err));
     }
 

@@ -21,10 +21,14 @@ public record SeededRecords(long seed, int sizeMin, int sizeMax) {
     /// Which record it is.
     public record Name(int producer, long sequence) {}
 
-    /// With the seed of `-Dsim.seed`, or a fresh one.
+    /// The seed of a process test: `-Dsim.seed`, the run's `-Dsim.first`, or a fresh one.
+    public static long drawSeed() {
+        return Long.getLong("sim.seed", Long.getLong("sim.first", new SecureRandom().nextLong()));
+    }
+
+    /// With the seed of [#drawSeed].
     public static SeededRecords of(int sizeMin, int sizeMax) {
-        return new SeededRecords(
-                Long.getLong("sim.seed", new SecureRandom().nextLong()), sizeMin, sizeMax);
+        return new SeededRecords(drawSeed(), sizeMin, sizeMax);
     }
 
     public ProducerRecord<byte[], byte[]> record(

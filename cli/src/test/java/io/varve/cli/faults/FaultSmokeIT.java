@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.varve.cli.durability.Folders;
+import io.varve.cli.durability.SeededRecords;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -18,8 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class FaultSmokeIT {
     private static final String NAMES = System.getProperty("faults", "");
     private static final int BROKERS = Integer.getInteger("faults.brokers", 3);
-    private static final long SEED =
-            Long.getLong("sim.seed", new SecureRandom().nextInt(Integer.MAX_VALUE));
+    private static final long SEED = SeededRecords.drawSeed();
 
     static Stream<String> names() {
         return NAMES.isEmpty() ? Stream.of("none") : Arrays.stream(NAMES.split(",", -1));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.varve.cli.durability.Ended;
 import io.varve.cli.durability.Program;
+import io.varve.cli.durability.SeededRecords;
 import io.varve.objectstore.s3.MinioCommand;
 import io.varve.objectstore.wire.Fault;
 import io.varve.objectstore.wire.FaultPlan;
@@ -15,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
@@ -48,7 +48,7 @@ class LostAnswersDemoIT {
             System.out.println("SKIPPED: LostAnswersDemoIT: " + reason);
             abort(reason);
         }
-        long seed = Long.getLong("sim.seed", new Random().nextLong());
+        long seed = SeededRecords.drawSeed();
         try (MinioBucket bucket = MinioBucket.start(minio.orElseThrow(), folder)) {
             bucket.answers().follow(FaultPlan.random(seed, PER_MILLE));
 

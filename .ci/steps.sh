@@ -1,0 +1,54 @@
+# SPDX-License-Identifier: Apache-2.0
+# What .ci/run and .ci/long share. Reading it chooses the JDK and draws the seed of the run.
+
+step() { printf '\n=== %s (after %d:%02d)\n' "$*" $((SECONDS / 60)) $((SECONDS % 60)); }
+fail() { printf 'FAILED: %s\n' "$*" >&2; exit 1; }
+
+# Maven itself runs on it too: the format check needs 21 or newer.
+JAVA_HOME=$(bin/jdk25 "$0") || exit 1
+export JAVA_HOME AWS_EC2_METADATA_DISABLED=true
+"$JAVA_HOME/bin/java" -version
+
+seed=${CI_SEED:-$((RANDOM << 15 | RANDOM))}
+[[ $seed =~ ^[1-9][0-9]{0,17}$ ]] || fail "CI_SEED is not a number above 0: $seed"
+echo "Seed: $seed"
+
+# Runs a command. If it takes longer, prints what the threads of its Java processes do, and ends them.
+within() { # seconds command...
+  "${@:2}" &
+  local command=$! end=$((SECONDS + $1)) pid
+  while kill -0 "$command" 2>/dev/null; do
+    if ((SECONDS > end)); then
+      for pid in $(descendants "$command"); do
+        [[ $(cat "/proc/$pid/comm") != java ]] || timeout 30 "$JAVA_HOME/bin/jcmd" "$pid" Thread.print || :
+        kill -9 "$pid" || :
+      done
+      kill "$command" 2>/dev/null || :
+      fail "not done after $1 s: $2"
+    fi
+    sleep 1
+  done
+  wait "$command"
+}
+descendants() { for child in $(pgrep -P "$1"); do descendants "$child" && echo "$child"; done; }
+
+# ./mvnw verify, with the benchmarks and the packages. Process tests wait three times as long as on a quiet machine. The
+# class paths are for bin/fault-test and bin/fuzz.
+#
+# No failure is tried again, with one exception: .ci/timed-out names process tests whose process was late. Those run once
+# more, with the same seed, and the build goes on from there.
+verify() { # seconds option...
+  local maven=(./mvnw -B --fail-at-end '-Pbench,dist' verify dependency:build-classpath -Dmdep.includeScope=test
+    -Dmdep.outputFile=target/test.classpath "-Dsim.first=$seed" -Dfaults.patience=3 "${@:2}") late
+  rm -rf ./*/target/*-reports
+  mkdir -p target
+  if within "$1" "${maven[@]}" 2>&1 | tee target/verify.log; then
+    return
+  fi
+  late=$(.ci/timed-out target/verify.log cli/target/failsafe-reports) || fail "./mvnw verify, with CI_SEED=$seed"
+  step "A process was late; once more: $late"
+  within "$1" "${maven[@]}" -Dtest=NONE -Dsurefire.failIfNoSpecifiedTests=false "-Dit.test=$late" \
+    -Dfailsafe.failIfNoSpecifiedTests=false || fail "./mvnw verify, with CI_SEED=$seed"
+  second_tries=$late
+}
+second_tries=none
