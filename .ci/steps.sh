@@ -13,6 +13,26 @@ seed=${CI_SEED:-$((RANDOM << 15 | RANDOM))}
 [[ $seed =~ ^[1-9][0-9]{0,17}$ ]] || fail "CI_SEED is not a number above 0: $seed"
 echo "Seed: $seed"
 
+# kcat: a client that is not Java. strace: shows what reaches the disk. curl: asks test servers whether they are ready.
+# npm: installs KafkaJS and Azurite.
+install_tools() {
+  local tool missing=() tools=(kcat strace curl npm)
+  for tool in "${tools[@]}"; do
+    command -v "$tool" >/dev/null || missing+=("$tool")
+  done
+  command -v pgrep >/dev/null || missing+=(procps)
+  python3 -c 'import ensurepip' 2>/dev/null || missing+=(python3-venv)
+  if ((${#missing[@]})); then
+    [[ $(id -u) == 0 ]] || fail "not installed: ${missing[*]} (run as root to have them installed)"
+    apt-get update || fail "apt-get update, needed to install ${missing[*]}"
+    for tool in "${missing[@]}"; do
+      apt-get install -y --no-install-recommends "$tool" || fail "apt-get install $tool"
+    done
+  fi
+  kcat -V
+  strace -V | head -n 1
+}
+
 # Runs a command. If it takes longer, prints what the threads of its Java processes do, and ends them.
 within() { # seconds command...
   "${@:2}" &
@@ -52,3 +72,13 @@ verify() { # seconds option...
   second_tries=$late
 }
 second_tries=none
+
+# The secure demo from the tarball, with its bucket on a test server. The container image, and the Debian package in a
+# Debian of its own, only where mmdebstrap and buildah are installed.
+test_packages() { # server
+  local exports status=0
+  exports=$(bin/test-servers "$1" start) || return
+  (eval "$exports" && packaging/test) || status=$?
+  bin/test-servers "$1" stop
+  return "$status"
+}

@@ -15,10 +15,13 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What only a process has: pipes that others close, and signals.
+@Tag("long")
+@Tag("turn-5")
 class AtShellIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,8 @@ class DevIT {
     }
 
     @Test
+    @Tag("long")
+    @Tag("turn-0")
     void whatWasAcknowledgedSurvivesKillAndStop() throws Exception {
         long seed = SeededRecords.drawSeed();
         SplittableRandom random = new SplittableRandom(seed);
@@ -108,6 +111,8 @@ class DevIT {
     }
 
     @Test
+    @Tag("long")
+    @Tag("turn-1")
     void neitherAForeignBucketNorAnEmptyDiskIsTakenForItsOwn() throws Exception {
         Path ours = folder.resolve("ours");
         Path theirs = folder.resolve("theirs");

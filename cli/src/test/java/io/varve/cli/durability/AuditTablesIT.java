@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,8 @@ class AuditTablesIT {
     @TempDir Path folder;
 
     @Test
+    @Tag("long")
+    @Tag("turn-3")
     void theTablesSayWhatTheJsonSaysAndTheExamplesFindWhatIsWrong() throws Exception {
         Path bucket = writtenBucket();
         JsonNode healthy = audit(0, bucket, "--parquet", folder.resolve("sunday").toString());

@@ -12,6 +12,7 @@ import java.util.Map;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -132,6 +133,8 @@ class BucketAwayIT {
     /// As after a boot at which the bucket's disk was not mounted: there is no directory, or an
     /// empty one.
     @Test
+    @Tag("long")
+    @Tag("turn-2")
     void aBrokerThatStartsWithoutItsBucketMakesNoOther() throws Exception {
         SeededRecords records = SeededRecords.of(100, 2_000);
         try (BrokerNode broker = BrokerNode.in(folder).with("archive.interval.ms", "200").start()) {

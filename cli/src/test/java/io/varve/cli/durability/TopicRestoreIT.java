@@ -46,6 +46,7 @@ class TopicRestoreIT {
 
     @Test
     @Tag("long")
+    @Tag("turn-4")
     void aDeletedTopicComesBackOnThreeBrokersAndGoesOn() throws Exception {
         comesBackWhileTheClusterRunsAndGoesOn(3);
     }
