@@ -182,6 +182,11 @@ public final class ShardArchiver implements AutoCloseable {
         return open == null ? 0 : open.shadow().storedBytes() + open.book().storedBytes();
     }
 
+    /// Jobs that have stopped or keep failing while this broker leads the shard.
+    public List<JobStatus> failingJobs() {
+        return jobs.failing();
+    }
+
     /// Keys of segments in the bucket that were found damaged or gone, and are still.
     public List<String> damagedSegments() {
         ShardJobs.Open open = jobs.open();

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,7 @@ final class ShardJobs {
     private final TopicCopies topics;
     private final StoreClock storeClock;
     private final List<Job> jobs = new ArrayList<>();
+    private final Map<String, RecurringFailures> recurring = new HashMap<>();
     private final CompletableFuture<Open> opened = new CompletableFuture<>();
     private volatile @Nullable Open open;
 
@@ -88,7 +90,9 @@ final class ShardJobs {
     }
 
     private void add(Stepper stepper) {
-        jobs.add(new Job(stepper, new StepRecord(stepper.name(), context.clock())));
+        RecurringFailures shared =
+                recurring.computeIfAbsent(stepper.name(), _ -> new RecurringFailures());
+        jobs.add(new Job(stepper, new StepRecord(stepper.name(), context.clock(), shared)));
     }
 
     @Nullable Open open() {
@@ -119,6 +123,15 @@ final class ShardJobs {
             status.merge(job.stepper().name(), job.record().status(), JobStatus::and);
         }
         return status.values();
+    }
+
+    /// Jobs that have stopped or keep failing. None after the leadership, which stops them all.
+    List<JobStatus> failing() {
+        List<JobStatus> failing =
+                status().stream()
+                        .filter(job -> job.keepsFailing() || job.stopped() != null)
+                        .toList();
+        return source.isLeader() ? failing : List.of();
     }
 
     /// Each for a thread of its own.

@@ -2,46 +2,64 @@
 package io.varve.archiver;
 
 import java.time.InstantSource;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/// What came of a stepper's steps, for status and metrics. Something finished, or nothing to do,
-/// makes a failure past; a step on the way does not: a job that fails at the same one each time has
-/// not got on in between. One thread writes, any reads.
-final class StepRecord {
+/// What came of a stepper's steps, for status, health and metrics. Something finished, or nothing
+/// to do, makes a failure past; a step on the way does not: a job that fails at the same one each
+/// time has not got on in between. One thread writes, any reads.
+public final class StepRecord {
     private final String name;
     private final InstantSource clock;
-    private volatile JobStatus status;
+    private final RecurringFailures recurring;
+    private volatile long lastSuccessMs;
+    private volatile @Nullable FailureStreak sinceSuccess;
+    private volatile @Nullable String stopped;
 
-    StepRecord(String name, InstantSource clock) {
+    public StepRecord(String name, InstantSource clock) {
+        this(name, clock, new RecurringFailures());
+    }
+
+    /// @param recurring of all threads that do this job
+    StepRecord(String name, InstantSource clock, RecurringFailures recurring) {
         this.name = name;
         this.clock = clock;
-        this.status = new JobStatus(name, 0, 0, null, null);
+        this.recurring = recurring;
     }
 
-    void took(StepResult result) {
-        JobStatus old = status;
-        status =
-                switch (result) {
-                    case StepResult.Progressed _, StepResult.Waiting _ -> old;
-                    case StepResult.Finished _, StepResult.Idle _ ->
-                            new JobStatus(name, clock.millis(), 0, null, null);
-                    case StepResult.Failed f ->
-                            new JobStatus(
-                                    name,
-                                    old.lastSuccessMs(),
-                                    old.failures() + 1,
-                                    f.what() + ": " + f.error().getMessage(),
-                                    null);
-                    case StepResult.Stopped s ->
-                            new JobStatus(
-                                    name,
-                                    old.lastSuccessMs(),
-                                    old.failures(),
-                                    old.lastError(),
-                                    s.reason());
-                };
+    public void took(StepResult result) {
+        switch (result) {
+            case StepResult.Progressed _, StepResult.Waiting _ -> {}
+            case StepResult.Finished _, StepResult.Idle _ -> {
+                lastSuccessMs = clock.millis();
+                sinceSuccess = null;
+            }
+            case StepResult.Failed failed -> {
+                Throwable error = failed.error();
+                String why = error.getMessage() == null ? error.toString() : error.getMessage();
+                FailureStreak failure =
+                        FailureStreak.first(clock.millis(), failed.what() + ": " + why);
+                FailureStreak before = sinceSuccess;
+                sinceSuccess = before == null ? failure : before.and(failure);
+                if (before == null) {
+                    recurring.add(failed, failure);
+                }
+            }
+            case StepResult.Stopped(String reason) -> stopped = reason;
+        }
     }
 
-    JobStatus status() {
-        return status;
+    public JobStatus status() {
+        Optional<FailureStreak> streak = Optional.ofNullable(sinceSuccess);
+        Optional<FailureStreak> alarming =
+                streak.filter(FailureStreak::isAlarming)
+                        .or(() -> recurring.alarming(clock.millis()));
+        return new JobStatus(
+                name,
+                lastSuccessMs,
+                streak.map(FailureStreak::count).orElse(0),
+                alarming.or(() -> streak).map(FailureStreak::error).orElse(null),
+                alarming.isPresent(),
+                stopped);
     }
 }

@@ -33,6 +33,7 @@ public final class AdminRoutes {
                 Route.get("/api/v1/cluster", query -> HttpAnswer.json(200, view.cluster())),
                 Route.get("/api/v1/cluster/state", query -> HttpAnswer.json(200, view.state())),
                 Route.get("/api/v1/disk", query -> HttpAnswer.json(200, disk.get())),
+                Route.get("/api/v1/jobs", query -> HttpAnswer.json(200, view.jobs())),
                 Route.post("/api/v1/shards/{shard}/leader", query -> moveLeader(view, query)),
                 Route.get("/api/v1/brokers/{broker}/shards", query -> carried(view, query)),
                 Route.post("/api/v1/brokers/{broker}/drain", query -> drain(view, query, true)),

@@ -39,6 +39,8 @@ public interface AdminView {
     /// How far the archive is, by shard.
     ArchiveStatus archive();
 
+    Jobs jobs();
+
     /// Ships everything acknowledged before the call, of the shards that this broker leads; returns
     /// when it is in the bucket.
     ///
@@ -147,6 +149,14 @@ public interface AdminView {
             List<Job> jobs) {}
 
     record Job(String job, @Nullable String lastSuccessAt, @Nullable String lastError) {}
+
+    /// @param failing the background jobs of this broker that have stopped or keep failing
+    record Jobs(List<FailingJob> failing) {}
+
+    /// @param shard null for a job of the whole broker
+    /// @param stopped it does not try again before the shard has a new leader
+    record FailingJob(
+            String job, int broker, @Nullable Integer shard, boolean stopped, String error) {}
 
     record Flushed(List<FlushedPartition> partitions) {}
 

@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -281,7 +282,8 @@ public final class BrokerMetrics implements AutoCloseable {
     /// Jobs that are no shard's archiver's.
     ///
     /// @param lastSuccessMs of a job by its name
-    public void jobs(Set<String> names, ToLongFunction<String> lastSuccessMs) {
+    public void jobs(
+            Set<String> names, ToLongFunction<String> lastSuccessMs, Predicate<String> isFailing) {
         for (String name : names) {
             Gauge.builder(
                             ShardMetrics.LAST_SUCCESS,
@@ -292,7 +294,21 @@ public final class BrokerMetrics implements AutoCloseable {
                     .description(ShardMetrics.LAST_SUCCESS_IS)
                     .strongReference(true)
                     .register(registry);
+            Gauge.builder(ShardMetrics.FAILING, isFailing, failing -> failing.test(name) ? 1 : 0)
+                    .tag("job", name)
+                    .tag("shard", "")
+                    .description(ShardMetrics.FAILING_IS)
+                    .strongReference(true)
+                    .register(registry);
         }
+    }
+
+    /// A job of [#jobs] has ended.
+    public void forgetJob(String name) {
+        registry.getMeters().stream()
+                .filter(meter -> name.equals(meter.getId().getTag("job")))
+                .toList()
+                .forEach(registry::remove);
     }
 
     private <T> void gauge(String name, T state, ToDoubleFunction<T> value, String description) {

@@ -22,6 +22,9 @@ final class ShardMetrics {
     static final String LAST_SUCCESS_IS =
             "when a job last finished something, or found nothing to do";
 
+    static final String FAILING = "varve_job_failing";
+    static final String FAILING_IS = "1 when a job has stopped or keeps failing";
+
     private static final List<String> JOBS =
             List.of(
                     "journaler",
@@ -161,7 +164,19 @@ final class ShardMetrics {
                     .description(LAST_SUCCESS_IS)
                     .strongReference(true)
                     .register(registry);
+            Gauge.builder(FAILING, this, metrics -> metrics.isFailing(job) ? 1 : 0)
+                    .tag("job", job)
+                    .tag("shard", number)
+                    .description(FAILING_IS)
+                    .strongReference(true)
+                    .register(registry);
         }
+    }
+
+    private boolean isFailing(String job) {
+        return shard.archiving().running().stream()
+                .flatMap(running -> running.archiver().failingJobs().stream())
+                .anyMatch(failing -> failing.name().equals(job));
     }
 
     private double lastSuccess(String job) {

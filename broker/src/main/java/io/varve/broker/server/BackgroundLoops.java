@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.server;
 
+import io.varve.archiver.JobStatus;
 import io.varve.archiver.SharedTicks;
+import io.varve.archiver.StepRecord;
 import io.varve.archiver.StepResult;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,10 +27,8 @@ final class BackgroundLoops implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundLoops.class);
     static final long FAILED_MS = 5_000;
 
-    private static final long NEVER_MS = 0;
-
     private final InstantSource clock;
-    private final Map<String, Long> lastSuccessMs = new ConcurrentHashMap<>();
+    private final Map<String, StepRecord> records = new ConcurrentHashMap<>();
     private final Map<String, Job> jobs = new ConcurrentHashMap<>();
     private volatile boolean closing;
 
@@ -37,12 +39,32 @@ final class BackgroundLoops implements AutoCloseable {
     }
 
     Set<String> names() {
-        return lastSuccessMs.keySet();
+        return records.keySet();
     }
 
     /// When a job last did its work, or found none to do; 0 when it never did.
     long lastSuccessMs(String name) {
-        return lastSuccessMs.getOrDefault(name, NEVER_MS);
+        StepRecord record = records.get(name);
+        return record == null ? 0 : record.status().lastSuccessMs();
+    }
+
+    /// Jobs that keep failing, by name. None stops unless it is done.
+    List<JobStatus> failing() {
+        return records.values().stream()
+                .map(StepRecord::status)
+                .filter(JobStatus::keepsFailing)
+                .sorted(Comparator.comparing(JobStatus::name))
+                .toList();
+    }
+
+    boolean isFailing(String name) {
+        StepRecord record = records.get(name);
+        return record != null && record.status().keepsFailing();
+    }
+
+    /// The record of a job that runs elsewhere and is shown with these.
+    StepRecord record(String name) {
+        return records.computeIfAbsent(name, _ -> new StepRecord(name, clock));
     }
 
     /// Repeats a job after a pause, until it answers false.
@@ -66,12 +88,12 @@ final class BackgroundLoops implements AutoCloseable {
         if (job != null) {
             job.stop().countDown();
             job.ended().await();
-            lastSuccessMs.remove(name);
+            records.remove(name);
         }
     }
 
     private void run(String name, Supplier<StepResult> stepper) {
-        lastSuccessMs.put(name, NEVER_MS);
+        StepRecord record = record(name);
         Job job = new Job(new CountDownLatch(1), new CountDownLatch(1));
         jobs.put(name, job);
         Thread.ofVirtual()
@@ -79,7 +101,13 @@ final class BackgroundLoops implements AutoCloseable {
                 .start(() -> {
                     try {
                         while (!closing && job.stop().getCount() > 0) {
-                            long pauseMs = pauseMs(name, tried(stepper));
+                            StepResult result = tried(stepper);
+                            // A job that is done has succeeded.
+                            record.took(
+                                    result instanceof StepResult.Stopped
+                                            ? new StepResult.Finished()
+                                            : result);
+                            long pauseMs = pauseMs(name, result);
                             if (pauseMs < 0
                                     || job.stop()
                                             .await(
@@ -97,7 +125,7 @@ final class BackgroundLoops implements AutoCloseable {
     }
 
     /// A step that throws is a bug; the job is begun again all the same: without it the disk would
-    /// fill, or nobody would see that a later generation has begun. Its last success tells.
+    /// fill, or nobody would see that a later generation has begun. Its record tells.
     private static StepResult tried(Supplier<StepResult> stepper) {
         try {
             return stepper.get();
@@ -106,18 +134,11 @@ final class BackgroundLoops implements AutoCloseable {
         }
     }
 
-    private long pauseMs(String name, StepResult result) {
+    private static long pauseMs(String name, StepResult result) {
         return switch (result) {
-            case StepResult.Progressed _ -> 0;
+            case StepResult.Progressed _, StepResult.Finished _ -> 0;
             case StepResult.Waiting waiting -> waiting.forMs();
-            case StepResult.Finished _ -> {
-                lastSuccessMs.put(name, clock.millis());
-                yield 0;
-            }
-            case StepResult.Idle idle -> {
-                lastSuccessMs.put(name, clock.millis());
-                yield idle.forMs();
-            }
+            case StepResult.Idle idle -> idle.forMs();
             case StepResult.Failed failed -> {
                 boolean bug =
                         failed.error() instanceof RuntimeException

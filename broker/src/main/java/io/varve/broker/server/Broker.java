@@ -140,7 +140,6 @@ public final class Broker implements AutoCloseable {
     private final AtomicBoolean closed = new AtomicBoolean();
     private final CountDownLatch ready = new CountDownLatch(1);
     private final ExecutorService background = Executors.newVirtualThreadPerTaskExecutor();
-    private final DelayTimer timer = new DelayTimer();
     private final BrokerMetrics metrics = new BrokerMetrics(clock);
     private final DelegationTokens tokens;
     private final Users users;
@@ -164,6 +163,7 @@ public final class Broker implements AutoCloseable {
     private final ShardSplitting splitting;
     private final Loggers loggers;
     private final BackgroundLoops loops = new BackgroundLoops(clock);
+    private final DelayTimer timer = new DelayTimer(loops.record("timer"));
     private final DiskPressure pressure;
     private final ColdTier cold;
     private final ProducerIds producerIds;
@@ -545,7 +545,8 @@ public final class Broker implements AutoCloseable {
                         runtimes.all(),
                         bucket.store().as(Priority.READ),
                         link,
-                        new BrokerDrains(link, view, peers, states));
+                        new BrokerDrains(link, view, peers, states),
+                        loops);
         try {
             return AdminHttp.start(
                     new InetSocketAddress(address.host(), address.port()),
@@ -753,7 +754,7 @@ public final class Broker implements AutoCloseable {
             loops.repeat("users", START_LOOK, () -> serveWhenUsersAreKnown(membership));
         }
         shards.shards().values().forEach(hosted::makeRoom);
-        metrics.jobs(loops.names(), loops::lastSuccessMs);
+        metrics.jobs(loops.names(), loops::lastSuccessMs, loops::isFailing);
     }
 
     private void balanceBySelf() {

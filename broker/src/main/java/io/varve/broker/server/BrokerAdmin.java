@@ -56,6 +56,7 @@ final class BrokerAdmin implements AdminView {
     private final ObjectStore store;
     private final ControllerLink controller;
     private final BrokerDrains drains;
+    private final BackgroundLoops loops;
 
     BrokerAdmin(
             Supplier<ClusterInfo> cluster,
@@ -65,7 +66,8 @@ final class BrokerAdmin implements AdminView {
             List<ShardRuntime> shards,
             ObjectStore store,
             ControllerLink controller,
-            BrokerDrains drains) {
+            BrokerDrains drains,
+            BackgroundLoops loops) {
         this.cluster = cluster;
         this.states = states;
         this.duties = duties;
@@ -74,6 +76,7 @@ final class BrokerAdmin implements AdminView {
         this.store = store;
         this.controller = controller;
         this.drains = drains;
+        this.loops = loops;
     }
 
     @Override
@@ -246,6 +249,11 @@ final class BrokerAdmin implements AdminView {
     @Override
     public ArchiveStatus archive() {
         return new ArchiveStatus(shards.stream().map(BrokerAdmin::status).toList());
+    }
+
+    @Override
+    public Jobs jobs() {
+        return new Jobs(FailingJobs.of(cluster.get().nodeId(), shards, loops));
     }
 
     private static ShardStatus status(ShardRuntime shard) {

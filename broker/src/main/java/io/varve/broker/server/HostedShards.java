@@ -10,6 +10,7 @@ import io.varve.broker.cold.ColdTier;
 import io.varve.broker.metrics.BrokerMetrics;
 import io.varve.manifest.ShardId;
 import java.io.IOException;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -57,7 +58,9 @@ final class HostedShards {
 
     /// Begins to free the local disk of a shard.
     void makeRoom(ShardSet.Opened shard) {
-        loops.step(retentionJob(shard.shard().id()), retention.apply(shard));
+        String job = retentionJob(shard.shard().id());
+        loops.step(job, retention.apply(shard));
+        metrics.jobs(Set.of(job), loops::lastSuccessMs, loops::isFailing);
     }
 
     /// Closes a shard that goes on without this broker, or was deleted, and deletes its files.
@@ -71,6 +74,7 @@ final class HostedShards {
         runtimes.remove(id);
         shards.leave(id);
         metrics.forget(id);
+        metrics.forgetJob(retentionJob(id));
     }
 
     private static String retentionJob(ShardId id) {

@@ -54,4 +54,22 @@ final class BackgroundLoopsTest {
             assertThat(loops.lastSuccessMs("job")).isZero();
         }
     }
+
+    @Test
+    void aRepeatedTaskOfTheTimerGoesOnAfterExceptionsAndIsShownAsFailing() {
+        AtomicLong nowMs = new AtomicLong();
+        try (BackgroundLoops shown = new BackgroundLoops(() -> Instant.ofEpochMilli(nowMs.get()));
+                DelayTimer timer = new DelayTimer(shown.record("timer"))) {
+            Runnable task =
+                    () -> {
+                        nowMs.addAndGet(30_000);
+                        throw new IllegalStateException("told to");
+                    };
+
+            var _ = timer.executor().scheduleWithFixedDelay(task, 0, 20, TimeUnit.MILLISECONDS);
+
+            Awaitility.await().until(() -> shown.isFailing("timer"));
+            assertThat(shown.failing().getFirst().lastError()).contains("told to");
+        }
+    }
 }

@@ -6,7 +6,9 @@ import io.varve.broker.http.AdminView.BrokerState;
 import io.varve.broker.http.AdminView.ClusterInfo;
 import io.varve.broker.http.AdminView.ClusterState;
 import io.varve.broker.http.AdminView.DiskState;
+import io.varve.broker.http.AdminView.FailingJob;
 import io.varve.broker.http.AdminView.Job;
+import io.varve.broker.http.AdminView.Jobs;
 import io.varve.broker.http.AdminView.ShardState;
 import io.varve.broker.http.AdminView.ShardStatus;
 import io.varve.cli.shell.BrokerHttp;
@@ -28,7 +30,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "health",
         description =
-                "Whether every broker is alive, every shard has a leader and all replicas, disks have room, and the bucket gets what is written.",
+                "Whether every broker is alive, every shard has a leader and all replicas, disks have room, the bucket gets what is written, and no background job has stopped or keeps failing.",
         footer = {"", "Exit code 1 when something is not.", "Example:", "  varve cluster health"})
 final class ClusterHealth implements Callable<Integer> {
     /// So long a bucket may fail before it is bad news: a store's own troubles are shorter.
@@ -53,6 +55,7 @@ final class ClusterHealth implements Callable<Integer> {
             List<Integer> diskFull,
             List<Integer> notArchived,
             List<Integer> draining,
+            List<FailingJob> failingJobs,
             List<String> problems) {}
 
     @Override
@@ -63,7 +66,8 @@ final class ClusterHealth implements Callable<Integer> {
                         brokers.getFirst().get(ClusterStates.PATH, ClusterState.class),
                         cluster.silentBrokers(),
                         disks(brokers),
-                        archives(brokers));
+                        archives(brokers),
+                        failingJobs(brokers));
         output.print(health, text(health));
         return health.healthy() ? ExitCode.DONE : ExitCode.BAD_NEWS;
     }
@@ -98,11 +102,26 @@ final class ClusterHealth implements Callable<Integer> {
         return led;
     }
 
+    /// Without those of brokers that do not answer, or are of a version that does not tell.
+    private static List<FailingJob> failingJobs(List<BrokerHttp> brokers) {
+        List<FailingJob> failing = new ArrayList<>();
+        for (BrokerHttp broker : brokers) {
+            try {
+                broker.find("/api/v1/jobs", Jobs.class)
+                        .ifPresent(jobs -> failing.addAll(jobs.failing()));
+            } catch (CommandFailure _) {
+                // It is dead, or it will soon be known to be.
+            }
+        }
+        return failing;
+    }
+
     static Health of(
             ClusterState state,
             List<String> silent,
             SortedMap<Integer, DiskState> disks,
-            List<ShardStatus> archives) {
+            List<ShardStatus> archives,
+            List<FailingJob> failingJobs) {
         List<String> problems = new ArrayList<>();
         silent.forEach(broker -> problems.add("broker does not answer: " + broker));
         if (state.controllerId() < 0) {
@@ -151,6 +170,7 @@ final class ClusterHealth implements Callable<Integer> {
                                 + failing.get().lastError());
             }
         }
+        failingJobs.forEach(job -> problems.add(failing(job)));
         return new Health(
                 problems.isEmpty(),
                 state.controllerId(),
@@ -165,7 +185,20 @@ final class ClusterHealth implements Callable<Integer> {
                         .filter(broker -> broker.drained() && broker.replicas() > 0)
                         .map(BrokerState::nodeId)
                         .toList(),
+                failingJobs,
                 problems);
+    }
+
+    private static String failing(FailingJob job) {
+        return (job.stopped()
+                        ? "job has stopped, restart its broker: job="
+                        : "job keeps failing: job=")
+                + job.job()
+                + (job.shard() == null ? "" : ", shard=" + job.shard())
+                + ", broker="
+                + job.broker()
+                + ", error="
+                + job.error();
     }
 
     private static String full(int broker, DiskState disk) {

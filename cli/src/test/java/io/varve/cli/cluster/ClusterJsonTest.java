@@ -8,6 +8,7 @@ import io.varve.broker.http.AdminView.BrokerState;
 import io.varve.broker.http.AdminView.CarriedShards;
 import io.varve.broker.http.AdminView.ClusterState;
 import io.varve.broker.http.AdminView.DiskState;
+import io.varve.broker.http.AdminView.FailingJob;
 import io.varve.broker.http.AdminView.Job;
 import io.varve.broker.http.AdminView.ShardState;
 import io.varve.broker.http.AdminView.ShardStatus;
@@ -40,7 +41,8 @@ class ClusterJsonTest {
                         WHOLE,
                         List.of(),
                         ROOM,
-                        List.of(archive(2_000, null), archive(90_000, null)));
+                        List.of(archive(2_000, null), archive(90_000, null)),
+                        List.of());
 
         assertThat(health.healthy()).isTrue();
         assertThat(health.problems()).isEmpty();
@@ -57,6 +59,7 @@ class ClusterJsonTest {
                                 Map.of(
                                         1, new DiskState(DiskState.Refused.some, 1_000, 100),
                                         2, new DiskState(DiskState.Refused.all, 1_000, 0))),
+                        List.of(),
                         List.of());
 
         assertThat(health.healthy()).isFalse();
@@ -87,7 +90,8 @@ class ClusterJsonTest {
                         WHOLE,
                         List.of(),
                         ROOM,
-                        List.of(archive(90_000, "put: connection refused")));
+                        List.of(archive(90_000, "put: connection refused")),
+                        List.of());
 
         assertThat(health.healthy()).isFalse();
         assertThat(health.notArchived()).containsExactly(1);
@@ -97,9 +101,33 @@ class ClusterJsonTest {
         assertShape("cluster-health", health);
         assertThat(
                         ClusterHealth.of(
-                                        WHOLE, List.of(), ROOM, List.of(archive(5_000, "put: 503")))
+                                        WHOLE,
+                                        List.of(),
+                                        ROOM,
+                                        List.of(archive(5_000, "put: 503")),
+                                        List.of())
                                 .healthy())
                 .isTrue();
+    }
+
+    @Test
+    void aJobThatHasStoppedOrKeepsFailingIsNamed() {
+        ClusterHealth.Health health =
+                ClusterHealth.of(
+                        WHOLE,
+                        List.of(),
+                        ROOM,
+                        List.of(),
+                        List.of(
+                                new FailingJob("segmenter", 1, 3, true, "bad size"),
+                                new FailingJob("reconcile", 2, null, false, "bug")));
+
+        assertThat(health.healthy()).isFalse();
+        assertThat(health.problems())
+                .containsExactly(
+                        "job has stopped, restart its broker: job=segmenter, shard=3, broker=1, error=bad size",
+                        "job keeps failing: job=reconcile, broker=2, error=bug");
+        assertShape("cluster-health", health);
     }
 
     @Test
@@ -118,6 +146,7 @@ class ClusterJsonTest {
                                         new ShardState(1, 1, 4, List.of(1), List.of(1)))),
                         List.of("broker=1: connection refused: a:9092"),
                         ROOM,
+                        List.of(),
                         List.of());
 
         assertThat(health.healthy()).isFalse();
@@ -137,6 +166,7 @@ class ClusterJsonTest {
                                 1, List.of(WHOLE.brokers().getFirst(), leaving), WHOLE.shards()),
                         List.of(),
                         ROOM,
+                        List.of(),
                         List.of());
 
         assertThat(health.healthy()).isTrue();
