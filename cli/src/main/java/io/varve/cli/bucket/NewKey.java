@@ -19,7 +19,7 @@ final class NewKey {
     @Option(
             names = "--kms-key",
             description =
-                    "ARN of a key in AWS KMS: a new key file can then be read only by who may use that",
+                    "ARN of a key or an alias in AWS KMS: a new key file can then be read only by who may use that",
             paramLabel = "ARN")
     private @Nullable String arn;
 
@@ -57,6 +57,11 @@ final class NewKey {
 
     /// What else nobody may lose.
     String beside() {
-        return arn == null ? "" : " and the KMS key " + arn;
+        if (arn == null) {
+            return "";
+        }
+        return arn.contains(":alias/")
+                ? " and the KMS key to which " + arn + " points now"
+                : " and the KMS key " + arn;
     }
 }

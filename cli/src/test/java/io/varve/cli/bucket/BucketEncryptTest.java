@@ -4,11 +4,13 @@ package io.varve.cli.bucket;
 import static io.varve.cli.shell.JsonShape.assertJsonShape;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.cli.Run;
 import io.varve.manifest.generation.BrokerAlive;
 import io.varve.manifest.generation.ClusterFiles;
 import io.varve.manifest.generation.ClusterIdentity;
 import io.varve.manifest.generation.GenerationClaim;
+import io.varve.manifest.whole.JsonDocument;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.ObjectStores;
@@ -103,6 +105,49 @@ class BucketEncryptTest {
             assertThat(run("bucket show varve.json", key).err())
                     .contains("KMS does not open the key of the bucket", "DisabledException");
             assertThat(run("bucket show varve.json", plain).out()).contains(CLUSTER);
+        } finally {
+            System.clearProperty("aws.accessKeyId");
+            System.clearProperty("aws.secretAccessKey");
+        }
+    }
+
+    @Test
+    void keyFilesMadeWithAnAliasOpenTheBucketAfterTheAliasWasPointedElsewhere() throws IOException {
+        System.setProperty("aws.accessKeyId", "test");
+        System.setProperty("aws.secretAccessKey", "test");
+        try (FakeKms kms = new FakeKms()) {
+            Run run =
+                    run(
+                            "bucket encrypt --yes --kms-key "
+                                    + FakeKms.ALIAS
+                                    + " --kms-endpoint "
+                                    + kms.url(),
+                            key);
+            assertThat(run.exitCode()).as(run.err()).isZero();
+            assertThat(Files.readString(key)).contains(FakeKms.KEY).doesNotContain("alias");
+            String wrapped = new ObjectMapper().readTree(key.toFile()).path("wrapped").asText();
+            Path ofEarlierVersion =
+                    Files.write(
+                            folder.resolve("earlier.key"),
+                            JsonDocument.write(
+                                    "varve-wrapped-key",
+                                    1,
+                                    JsonDocument.node()
+                                            .put("kmsKey", FakeKms.ALIAS)
+                                            .put("endpoint", kms.url())
+                                            .put("wrapped", wrapped)));
+
+            for (String target : List.of(FakeKms.KEY, FakeKms.NEXT_KEY)) {
+                kms.aliasTarget = target;
+                for (Path file : List.of(key, ofEarlierVersion)) {
+                    Run shown = run("bucket show varve.json", file);
+                    assertThat(shown.out()).as(shown.err()).contains(CLUSTER);
+                }
+            }
+
+            kms.keyIsDisabled = true;
+            assertThat(run("bucket show varve.json", ofEarlierVersion).err())
+                    .contains("DisabledException");
         } finally {
             System.clearProperty("aws.accessKeyId");
             System.clearProperty("aws.secretAccessKey");

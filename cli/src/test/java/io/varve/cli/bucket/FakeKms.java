@@ -19,9 +19,15 @@ import java.util.Map;
 final class FakeKms implements AutoCloseable {
     static final String KEY = "arn:aws:kms:eu-central-1:111122223333:key/1234abcd";
 
-    private final Map<String, String> plainByWrapped = new HashMap<>();
+    static final String NEXT_KEY = "arn:aws:kms:eu-central-1:111122223333:key/5678efab";
+    static final String ALIAS = "arn:aws:kms:eu-central-1:111122223333:alias/varve";
+
+    private record Made(String key, String plain) {}
+
+    private final Map<String, Made> byWrapped = new HashMap<>();
     private final HttpServer server;
     volatile boolean keyIsDisabled;
+    volatile String aliasTarget = KEY;
 
     FakeKms() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -40,29 +46,45 @@ final class FakeKms implements AutoCloseable {
             String call = String.valueOf(exchange.getRequestHeaders().getFirst("X-Amz-Target"));
             boolean isRight =
                     login.contains("/eu-central-1/kms/aws4_request")
-                            && asked.path("KeyId").asText().equals(KEY)
                             && asked.path("EncryptionContext").has("varve");
-            String plain = null;
-            String wrapped = asked.path("CiphertextBlob").asText();
-            if (call.equals("TrentService.GenerateDataKey")) {
-                plain = random();
-                wrapped = random();
-                plainByWrapped.put(wrapped, plain);
-            } else if (call.equals("TrentService.Decrypt")) {
-                plain = plainByWrapped.get(wrapped);
-            }
-            boolean isDone = isRight && !keyIsDisabled && plain != null;
-            String answer =
-                    isDone
-                            ? "{\"CiphertextBlob\":\""
-                                    + wrapped
-                                    + "\",\"Plaintext\":\""
-                                    + plain
-                                    + "\"}"
-                            : "{\"__type\":\"DisabledException\"}";
+            String answer = isRight ? answer(call, asked) : error("AccessDeniedException");
+            boolean isDone = !answer.contains("__type");
             exchange.sendResponseHeaders(isDone ? 200 : 400, answer.length());
             exchange.getResponseBody().write(answer.getBytes(UTF_8));
         }
+    }
+
+    private String answer(String call, JsonNode asked) {
+        String named = asked.path("KeyId").asText();
+        String key = named.equals(ALIAS) ? aliasTarget : named;
+        String wrapped = asked.path("CiphertextBlob").asText();
+        if (call.equals("TrentService.GenerateDataKey")) {
+            if (!key.equals(KEY) && !key.equals(NEXT_KEY)) {
+                return error("NotFoundException");
+            }
+            wrapped = random();
+            byWrapped.put(wrapped, new Made(key, random()));
+        }
+        Made made = byWrapped.get(wrapped);
+        if (made == null) {
+            return error("InvalidCiphertextException");
+        }
+        if (!key.isEmpty() && !key.equals(made.key())) {
+            return error("IncorrectKeyException");
+        }
+        if (keyIsDisabled) {
+            return error("DisabledException");
+        }
+        return new ObjectMapper()
+                .createObjectNode()
+                .put("KeyId", made.key())
+                .put("CiphertextBlob", wrapped)
+                .put("Plaintext", made.plain())
+                .toString();
+    }
+
+    private static String error(String type) {
+        return "{\"__type\":\"" + type + "\"}";
     }
 
     private static String random() {

@@ -103,7 +103,7 @@ public final class MasterKey {
     /// Has KMS make a key, and writes it as only KMS can read it.
     public static MasterKey create(Path file, AwsKms kms) throws IOException {
         AwsKms.NewKey made = kms.makeKey();
-        write(file, WrappedSecret.of(kms, made.wrapped()).encode());
+        write(file, WrappedSecret.of(made.wrappedBy(), made.wrapped()).encode());
         return new MasterKey(file, made.secret(), true);
     }
 
@@ -138,6 +138,11 @@ public final class MasterKey {
 
     public Path file() {
         return file;
+    }
+
+    /// The id of the data key that is derived from this key.
+    public long dataKeyId() {
+        return dataKey().id();
     }
 
     /// The data key that needs no wrapping: lost wrappings cannot lose it.

@@ -28,7 +28,7 @@ import software.amazon.awssdk.protocols.jsoncore.JsonNode;
 /// default chain, by its two calls that matter here: the SDK's own client would be 1.5 MB more.
 /// Thread-safe.
 ///
-/// @param arn of the key; names its region
+/// @param arn of the key, or of an alias; names its region
 /// @param endpoint instead of Amazon's; HTTPS, or HTTP on this machine
 public record AwsKms(String arn, Optional<URI> endpoint) {
     private static final Pattern ARN =
@@ -44,7 +44,9 @@ public record AwsKms(String arn, Optional<URI> endpoint) {
     ///
     /// @param secret 32 random bytes
     /// @param wrapped the same, as only KMS can read it
-    public record NewKey(byte[] secret, byte[] wrapped) {}
+    /// @param wrappedBy the key itself, also when an alias was asked: an alias may later be pointed
+    ///   to another key
+    public record NewKey(byte[] secret, byte[] wrapped, AwsKms wrappedBy) {}
 
     /// @throws IllegalArgumentException what is wrong, and how it should look
     public AwsKms {
@@ -66,8 +68,11 @@ public record AwsKms(String arn, Optional<URI> endpoint) {
     ///
     /// @throws ObjectStoreException.Denied the key cannot be used, and why
     public NewKey makeKey() throws ObjectStoreException {
-        JsonNode answer = ask("GenerateDataKey", "\"KeySpec\":\"AES_256\"");
-        return new NewKey(bytes(answer, "Plaintext"), bytes(answer, "CiphertextBlob"));
+        JsonNode answer = ask("GenerateDataKey", keyId() + "\"KeySpec\":\"AES_256\"");
+        return new NewKey(
+                bytes(answer, "Plaintext"),
+                bytes(answer, "CiphertextBlob"),
+                isAlias() ? new AwsKms(text(answer, "KeyId"), endpoint) : this);
     }
 
     /// What was wrapped.
@@ -75,13 +80,34 @@ public record AwsKms(String arn, Optional<URI> endpoint) {
     /// @throws ObjectStoreException.Denied it was wrapped by another key, or this one cannot be
     ///   used
     public byte[] unwrap(byte[] wrapped) throws ObjectStoreException {
-        String text = Base64.getEncoder().encodeToString(wrapped);
-        return bytes(ask("Decrypt", "\"CiphertextBlob\":\"" + text + "\""), "Plaintext");
+        String blob = "\"CiphertextBlob\":\"" + Base64.getEncoder().encodeToString(wrapped) + "\"";
+        try {
+            return bytes(ask("Decrypt", keyId() + blob), "Plaintext");
+        } catch (ObjectStoreException.Denied e) {
+            if (!isAlias()) {
+                throw e;
+            }
+            // The alias may be gone or point to another key. KMS finds the right one from the blob.
+            // The alias is tried first because a policy may allow only requests that name it.
+            return bytes(ask("Decrypt", blob), "Plaintext");
+        }
+    }
+
+    private boolean isAlias() {
+        return arn.contains(":alias/");
+    }
+
+    private String keyId() {
+        return "\"KeyId\":\"" + arn + "\",";
     }
 
     private byte[] bytes(JsonNode answer, String field) throws ObjectStoreException {
+        return Base64.getDecoder().decode(text(answer, field));
+    }
+
+    private String text(JsonNode answer, String field) throws ObjectStoreException {
         return answer.field(field)
-                .map(value -> Base64.getDecoder().decode(value.text()))
+                .map(JsonNode::text)
                 .orElseThrow(() -> failure("its answer lacks " + field, null));
     }
 
@@ -98,9 +124,7 @@ public record AwsKms(String arn, Optional<URI> endpoint) {
                                         + region
                                         + ".amazonaws.com"
                                         + (parts.group(1).equals("aws-cn") ? ".cn" : "")));
-        byte[] body =
-                ("{\"KeyId\":\"" + arn + "\"," + parameters + "," + CONTEXT + "}")
-                        .getBytes(StandardCharsets.UTF_8);
+        byte[] body = ("{" + parameters + "," + CONTEXT + "}").getBytes(StandardCharsets.UTF_8);
         HttpExecuteRequest request = signed(region, url, operation, body);
         try (SdkHttpClient http =
                 Apache5HttpClient.builder().connectionTimeout(LIMIT).socketTimeout(LIMIT).build()) {
