@@ -9,8 +9,10 @@ import io.varve.broker.cluster.BrokerStartException;
 import io.varve.manifest.encryption.BucketEncryption;
 import io.varve.manifest.encryption.KeyRing;
 import io.varve.manifest.encryption.MasterKey;
+import io.varve.objectstore.ObjectBody;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStores;
+import io.varve.objectstore.PutMode;
 import io.varve.recovery.RecoveryOptions;
 import io.varve.recovery.RecoveryRun;
 import io.varve.recovery.audit.Audit;
@@ -204,6 +206,22 @@ final class EncryptedBucketTest {
                 .isInstanceOf(BrokerStartException.class)
                 .hasMessageContaining("encrypted with another key: file=" + other);
 
+        assertThat(files()).isEqualTo(before);
+    }
+
+    @Test
+    void aBrokerNamesLostKeysAndFoundsNoClusterBesideTheEncryptedOne() throws Exception {
+        encrypt();
+        open().put("a", ObjectBody.of(new byte[1]), PutMode.IF_ABSENT);
+        var _ = stored.delete(List.of(BucketEncryption.KEYS));
+        Map<Path, String> before = files();
+
+        for (Optional<Path> key : List.of(Optional.of(keyFile), Optional.<Path>empty())) {
+            assertThatThrownBy(() -> start("data", key))
+                    .isInstanceOf(BrokerStartException.class)
+                    .hasMessageContaining("encrypted/keys.json is missing")
+                    .hasMessageContaining("varve bucket repair");
+        }
         assertThat(files()).isEqualTo(before);
     }
 }

@@ -7,14 +7,21 @@ import io.varve.cli.shell.ExitCode;
 import io.varve.cli.shell.Output;
 import io.varve.cli.shell.Repairs;
 import io.varve.cli.shell.Shown;
+import io.varve.manifest.VersionTooNewException;
+import io.varve.manifest.encryption.BucketEncryption;
+import io.varve.manifest.encryption.MasterKey;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.audit.AuditLevel;
+import io.varve.recovery.encryption.KeysRepair;
 import io.varve.recovery.repair.Repair;
 import io.varve.recovery.repair.RepairReport;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -53,6 +60,13 @@ final class BucketRepair implements Callable<Integer> {
                     "where a segment cannot be brought back, let readers pass over its offsets")
     private boolean acceptLoss;
 
+    @Option(
+            names = "--old-key-file",
+            description =
+                    "a key that a rotation has replaced, for a lost encrypted/keys.json; may be repeated",
+            paramLabel = "FILE")
+    private List<Path> oldKeyFiles = new ArrayList<>();
+
     /// As people write it.
     enum Level {
         names(AuditLevel.NAMES),
@@ -77,17 +91,46 @@ final class BucketRepair implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailure {
-        try (ObjectStore store = bucket.open()) {
-            RepairReport report =
-                    Repairs.run(store, level.level, yes, acceptLoss, "varve bucket repair");
+        try {
+            RepairReport report = repair();
             output.print(view(report), text(report));
             return report.isWhole() ? ExitCode.DONE : ExitCode.BAD_NEWS;
-        } catch (RecoveryException e) {
+        } catch (RecoveryException | VersionTooNewException e) {
             throw new CommandFailure(e.getMessage() + ": --bucket=" + bucket.url(), e);
         } catch (ObjectStoreException e) {
             throw bucket.failure("cannot repair", e);
         } catch (IOException e) {
             throw new CommandFailure("cannot write a temporary file: " + e.getMessage(), e);
+        }
+    }
+
+    private RepairReport repair() throws CommandFailure, IOException, RecoveryException {
+        List<Repair> repairs = new ArrayList<>(repairKeys().stream().toList());
+        if (repairs.stream().allMatch(keys -> keys.state() == Repair.State.DONE)) {
+            try (ObjectStore store = bucket.open()) {
+                repairs.addAll(
+                        Repairs.run(store, level.level, yes, acceptLoss, "varve bucket repair")
+                                .repairs());
+            }
+        } else {
+            output.say("the other objects are checked when the keys are back");
+        }
+        return new RepairReport(bucket.url(), yes, repairs);
+    }
+
+    /// Without a key there is nothing to do here: opening the bucket then says if it needs one.
+    private Optional<Repair> repairKeys() throws CommandFailure, ObjectStoreException {
+        Optional<Path> keyFile = bucket.keyFile();
+        try (ObjectStore stored = bucket.openStored()) {
+            if (keyFile.isEmpty() || !BucketEncryption.isOn(stored)) {
+                return Optional.empty();
+            }
+            List<MasterKey> earlier = new ArrayList<>();
+            for (Path file : oldKeyFiles) {
+                earlier.add(MasterKey.read(file));
+            }
+            return new KeysRepair(stored, MasterKey.read(keyFile.get()), earlier)
+                    .run(yes, acceptLoss);
         }
     }
 

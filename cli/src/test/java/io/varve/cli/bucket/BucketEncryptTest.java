@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.cli.Run;
+import io.varve.manifest.encryption.BucketEncryption;
+import io.varve.manifest.encryption.KeyRing;
+import io.varve.manifest.encryption.MasterKey;
 import io.varve.manifest.generation.BrokerAlive;
 import io.varve.manifest.generation.ClusterFiles;
 import io.varve.manifest.generation.ClusterIdentity;
@@ -17,12 +20,17 @@ import io.varve.objectstore.ObjectStores;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// `bucket encrypt`, `bucket rotate-key`, and what the other commands do with such a bucket.
 class BucketEncryptTest {
@@ -221,5 +229,137 @@ class BucketEncryptTest {
         assertThat(run.err()).contains("a broker still uses the bucket", "1-aa", "--force");
         assertThat(files()).isEqualTo(before);
         assertThat(run("bucket encrypt --yes --force", key).exitCode()).isZero();
+    }
+
+    private Path keysJson() {
+        return folder.resolve("bucket/encrypted/keys.json");
+    }
+
+    /// Leaves objects of both keys.
+    private Path rotate() throws IOException {
+        Path next = folder.resolve("next.key");
+        assertThat(run("bucket rotate-key --yes --new-key-file " + next, key).exitCode()).isZero();
+        assertThat(run("bucket rotate-key --yes --finish", next).exitCode()).isZero();
+        try (ObjectStore store =
+                BucketEncryption.open(
+                        ObjectStores.open(bucket),
+                        Optional.of(next),
+                        new SecureRandom(),
+                        InstantSource.system())) {
+            ClusterFiles.sayAlive(store, 1, new BrokerAlive("1-aa", 1, "PLAINTEXT://h:1", 0));
+        }
+        return next;
+    }
+
+    @Test
+    void everyCommandNamesLostKeysAndChangesNothing() throws IOException {
+        run("bucket encrypt --yes", key);
+        Path next = rotate();
+        Files.delete(keysJson());
+        List<Path> before = files();
+
+        for (String command :
+                List.of(
+                        "bucket ls",
+                        "bucket show varve.json",
+                        "bucket cat orders/0",
+                        "bucket tree",
+                        "bucket du",
+                        "bucket verify-access",
+                        "bucket encrypt --yes",
+                        "bucket rotate-key --yes --finish",
+                        "audit",
+                        "recover plan --cluster",
+                        "recover plan --topic orders",
+                        "recover run --cluster --yes --force")) {
+            Run run = run(command, next);
+
+            assertThat(run.exitCode()).as(command).isEqualTo(2);
+            assertThat(run.err())
+                    .as(command)
+                    .contains("encrypted/keys.json is missing", "varve bucket repair");
+        }
+        assertThat(Run.of("audit", "--bucket", bucket).err())
+                .contains("no key is given", "encrypted/keys.json is missing");
+        assertThat(files()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void repairMakesLostOrDamagedKeysAgainFromTheRightKeyOnly(boolean lost) throws IOException {
+        run("bucket encrypt --yes", key);
+        Path other =
+                Files.writeString(
+                        folder.resolve("other.key"),
+                        "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=");
+        if (lost) {
+            Files.delete(keysJson());
+        } else {
+            Files.writeString(keysJson(), "{");
+        }
+
+        assertThat(run("bucket repair --yes --accept-loss", other).out())
+                .contains("cannot be brought back: encrypted/keys.json", "open no object");
+        assertThat(run("bucket repair", key).out())
+                .contains("can be brought back: encrypted/keys.json");
+        assertThat(run("bucket ls", key).err())
+                .contains("encrypted/keys.json", "varve bucket repair");
+        Run repair = run("bucket repair --yes", key);
+
+        assertThat(repair.exitCode()).as(repair.out() + repair.err()).isZero();
+        assertThat(run("bucket show varve.json", key).out()).contains(CLUSTER);
+        assertThat(Files.readString(keysJson())).containsPattern("olderObjects\" ?: false");
+    }
+
+    @Test
+    void afterARotationRepairAsksForTheEarlierKeyWhichStaysLockedOut() throws IOException {
+        run("bucket encrypt --yes", key);
+        Path next = rotate();
+        Files.delete(keysJson());
+
+        for (Path alone : List.of(key, next)) {
+            Run refused = run("bucket repair --yes", alone);
+            assertThat(refused.exitCode()).isEqualTo(1);
+            assertThat(refused.out()).contains("some objects need another key", "--old-key-file");
+            assertThat(keysJson()).doesNotExist();
+        }
+        Run repair = run("bucket repair --yes --old-key-file " + key, next);
+
+        assertThat(repair.exitCode()).as(repair.out() + repair.err()).isZero();
+        assertThat(run("bucket show varve.json", next).out()).contains(CLUSTER);
+        assertThat(run("bucket ls", key).err()).contains("encrypted with another key");
+    }
+
+    @Test
+    void anEarlierKeyThatTurnsUpAfterItsLossWasAcceptedIsAdded() throws IOException {
+        run("bucket encrypt --yes", key);
+        Path next = rotate();
+        Files.delete(keysJson());
+        run("bucket repair --yes --accept-loss", next);
+        assertThat(run("bucket show varve.json", next).toString())
+                .contains("a key that is unknown here", "--old-key-file");
+
+        Run repair = run("bucket repair --yes --old-key-file " + key, next);
+
+        assertThat(repair.exitCode()).as(repair.out() + repair.err()).isZero();
+        assertThat(run("bucket show varve.json", next).out()).contains(CLUSTER);
+    }
+
+    @Test
+    void plainObjectsOfAnUnfinishedEncryptionAreStillReadAfterARepair() throws IOException {
+        try (ObjectStore stored = ObjectStores.open(bucket)) {
+            KeyRing keys =
+                    KeyRing.create(
+                            stored,
+                            MasterKey.create(key, new SecureRandom()),
+                            InstantSource.system());
+            BucketEncryption.moveIdentity(
+                    stored, BucketEncryption.encrypted(stored, keys, new SecureRandom()));
+        }
+        Files.delete(keysJson());
+
+        assertThat(run("bucket repair --yes", key).out()).contains("not encrypted are trusted");
+
+        assertThat(run("bucket show generations/00000001.json", key).out()).contains("founded");
     }
 }

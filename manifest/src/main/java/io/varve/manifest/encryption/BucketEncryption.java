@@ -22,9 +22,17 @@ import java.util.random.RandomGenerator;
 public final class BucketEncryption {
     private BucketEncryption() {}
 
-    /// One listing.
+    /// The object with the bucket's wrapped keys.
+    public static final String KEYS = KeysDocument.KEY;
+
+    /// Whether the bucket has keys or encrypted objects: one that has lost its keys must not be
+    /// taken for a plain or an empty one.
     public static boolean isOn(ObjectStore bucket) throws ObjectStoreException {
-        return !bucket.list(KeysDocument.KEY, "", 1).isEmpty();
+        return hasKeys(bucket) || !bucket.list(EncryptedObjectStore.OBJECTS, "", 1).isEmpty();
+    }
+
+    private static boolean hasKeys(ObjectStore bucket) throws ObjectStoreException {
+        return !bucket.list(KEYS, "", 1).isEmpty();
     }
 
     /// The plain view of a bucket; the bucket itself when it is not encrypted.
@@ -39,7 +47,10 @@ public final class BucketEncryption {
         }
         if (keyFile.isEmpty()) {
             throw new ObjectStoreException.Denied(
-                    "the bucket is encrypted, and no key is given; name its file with object-store.encryption-key-file, or --key-file of a command",
+                    "the bucket is encrypted, and no key is given; name its file with object-store.encryption-key-file, or --key-file of a command"
+                            + (hasKeys(bucket)
+                                    ? ""
+                                    : "; also, " + KEYS + " is missing" + KeyRing.REMEDY),
                     null);
         }
         KeyRing keys = keys(bucket, MasterKey.read(keyFile.get()), clock);
@@ -61,12 +72,15 @@ public final class BucketEncryption {
 
     /// The keys of an encrypted bucket.
     ///
-    /// @throws ObjectStoreException.Denied they are damaged, or another master key opens them
+    /// @throws ObjectStoreException.Denied they are missing or damaged, or another master key opens
+    ///   them
     public static KeyRing keys(ObjectStore bucket, MasterKey master, InstantSource clock)
             throws ObjectStoreException {
         try {
             return KeyRing.open(bucket, master, clock);
-        } catch (CorruptObjectException | VersionTooNewException e) {
+        } catch (CorruptObjectException e) {
+            throw KeyRing.unusable(e);
+        } catch (VersionTooNewException e) {
             throw new ObjectStoreException.Denied(String.valueOf(e.getMessage()), e);
         }
     }

@@ -22,6 +22,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +38,10 @@ public final class KeyRing implements DataKeys {
 
     /// Older keys are put again.
     static final Duration AGE_MAX = Duration.ofDays(7);
+
+    /// Ends each message about missing or damaged keys.
+    static final String REMEDY =
+            "; `varve bucket repair --key-file FILE` writes it again from the key (after a rotation, add --old-key-file for each earlier key)";
 
     private final ObjectStore bucket;
     private final MasterKey master;
@@ -57,8 +62,8 @@ public final class KeyRing implements DataKeys {
 
     /// @param bucket an encrypted one
     /// @throws ObjectStoreException.Denied the master key is another one
-    /// @throws CorruptObjectException the bucket's keys are damaged
-    static KeyRing open(ObjectStore bucket, MasterKey master, InstantSource clock)
+    /// @throws CorruptObjectException the bucket's keys are missing or damaged
+    public static KeyRing open(ObjectStore bucket, MasterKey master, InstantSource clock)
             throws ObjectStoreException {
         return new KeyRing(bucket, master, clock);
     }
@@ -78,8 +83,55 @@ public final class KeyRing implements DataKeys {
         return new KeyRing(bucket, master, clock);
     }
 
+    /// Replaces missing or damaged keys by the data keys that these master keys stand for. Only
+    /// `master` opens the result.
+    ///
+    /// @param olderObjects whether plain objects are read too
+    public static void rebuild(
+            ObjectStore bucket, MasterKey master, List<MasterKey> earlier, boolean olderObjects)
+            throws ObjectStoreException {
+        List<WrappedKey> rows =
+                withRows(List.of(WrappedKey.of(master.dataKey(), master)), master, earlier);
+        KeysDocument document = KeysDocument.of(olderObjects, master.dataKey(), rows);
+        bucket.put(KeysDocument.KEY, ObjectBody.of(document.encode()), PutMode.OVERWRITE);
+    }
+
+    /// Adds the data keys of earlier master keys. Those master keys do not open the bucket again.
+    public void addEarlier(List<MasterKey> earlier) throws ObjectStoreException {
+        Opened now = read();
+        replace(
+                KeysDocument.of(
+                        now.document().olderObjects(),
+                        now.current(),
+                        withRows(now.document().keys(), master, earlier)));
+    }
+
+    private static List<WrappedKey> withRows(
+            List<WrappedKey> rows, MasterKey master, List<MasterKey> earlier) {
+        return Stream.concat(
+                        rows.stream(),
+                        earlier.stream().map(key -> WrappedKey.of(key.dataKey(), master)))
+                .distinct()
+                .toList();
+    }
+
+    /// Whether the data key of a master key is among these.
+    public boolean has(MasterKey key) {
+        return opened.byId().containsKey(key.dataKeyId());
+    }
+
+    /// Missing or damaged keys as a refusal, so that no caller blames the object that it asked for.
+    static ObjectStoreException.Denied unusable(CorruptObjectException e) {
+        return new ObjectStoreException.Denied(e.getMessage() + REMEDY, e);
+    }
+
     private Opened read() throws ObjectStoreException {
-        KeysDocument document = KeysDocument.decode(WholeObjects.read(bucket, KeysDocument.KEY));
+        Optional<byte[]> bytes = WholeObjects.find(bucket, KeysDocument.KEY);
+        if (bytes.isEmpty()) {
+            throw new CorruptObjectException(
+                    "the bucket is encrypted, and " + KeysDocument.KEY + " is missing");
+        }
+        KeysDocument document = KeysDocument.decode(bytes.get());
         Map<Long, DataKey> byId = new HashMap<>();
         for (WrappedKey key : document.keys()) {
             if (key.masterKey() == master.id()) {
@@ -164,7 +216,11 @@ public final class KeyRing implements DataKeys {
     @Override
     public Optional<DataKey> find(long id) throws ObjectStoreException {
         if (!opened.byId().containsKey(id)) {
-            opened = read();
+            try {
+                opened = read();
+            } catch (CorruptObjectException e) {
+                throw unusable(e);
+            }
         }
         return Optional.ofNullable(opened.byId().get(id));
     }

@@ -195,4 +195,17 @@ final class KeyRingTest {
                                 1))
                 .isInstanceOf(VersionTooNewException.class);
     }
+
+    @Test
+    void aReaderDoesNotTakeLostKeysForALostObject() throws IOException {
+        KeyRing keys = KeyRing.create(bucket, first, clock);
+        ObjectStore running = open(first);
+        keys.add(second);
+        put(open(second), "a");
+        var _ = bucket.delete(List.of(KeysDocument.KEY));
+
+        assertThatThrownBy(() -> WholeObjects.read(running, "a"))
+                .isInstanceOf(ObjectStoreException.Denied.class)
+                .hasMessageContaining("encrypted/keys.json is missing");
+    }
 }

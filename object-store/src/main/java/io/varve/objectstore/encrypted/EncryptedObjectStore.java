@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
@@ -60,6 +61,24 @@ public final class EncryptedObjectStore extends ForwardingObjectStore {
                         ChunkSizes.plain(stored.bytes()),
                         stored.lastModified())
                 : stored;
+    }
+
+    /// The id of the data key that an object of a bucket's own listing names. Empty when the object
+    /// is gone, or does not begin as an encrypted one.
+    public static OptionalLong dataKeyId(ObjectStore bucket, ObjectInfo stored)
+            throws ObjectStoreException {
+        if (stored.bytes() < ChunkSizes.ADDED_BYTES) {
+            return OptionalLong.empty();
+        }
+        byte[] header = new byte[ChunkSizes.HEADER_BYTES];
+        try {
+            bucket.get(stored.key(), ByteRange.span(0, header.length)).bytes().get(header);
+        } catch (ObjectStoreException.NotFound e) {
+            return OptionalLong.empty();
+        }
+        return ObjectCipher.isHeader(header)
+                ? OptionalLong.of(ObjectCipher.dataKeyId(header))
+                : OptionalLong.empty();
     }
 
     private static String stored(String key) {
@@ -154,7 +173,8 @@ public final class EncryptedObjectStore extends ForwardingObjectStore {
                                 "object is encrypted with a key that is unknown here: object="
                                         + object
                                         + ", dataKey="
-                                        + DataKey.text(id)));
+                                        + DataKey.text(id)
+                                        + "; if that is an earlier key, give it to `varve bucket repair --old-key-file`"));
     }
 
     private RuntimeException damaged(String object, long chunk) {

@@ -95,7 +95,7 @@ public final class OlderObjects {
     }
 
     /// What is nobody's is left alone, as always.
-    private static boolean isOurs(ObjectInfo object) {
+    static boolean isOurs(ObjectInfo object) {
         return switch (BucketKeys.parse(object.key())) {
             case ObjectName.Unknown _, ObjectName.Identity _ -> false;
             default -> true;
