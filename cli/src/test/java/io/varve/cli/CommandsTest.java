@@ -151,6 +151,21 @@ class CommandsTest {
                                                 .isNotNull()));
     }
 
+    /// The demo needs an empty bucket, and makes its own key.
+    @Test
+    void everyCommandOnABucketTakesItsKey() {
+        List<String> without =
+                all().stream()
+                        .map(CommandLine::getCommandSpec)
+                        .filter(spec ->
+                                spec.findOption("--bucket") != null
+                                        && spec.findOption("--key-file") == null)
+                        .map(spec -> spec.qualifiedName())
+                        .toList();
+
+        assertThat(without).containsExactly("varve demo");
+    }
+
     @Test
     void noCommandAtAllIsWrongUse() {
         Run run = Run.of();

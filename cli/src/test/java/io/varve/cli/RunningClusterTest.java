@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -96,6 +98,35 @@ class RunningClusterTest {
 
         assertThat(consumed("gone")).isEqualTo(records);
         assertThat(run("topic describe gone").out()).contains("86400000");
+    }
+
+    @Test
+    void aDeletedTopicWhoseNameIsInUseAgainIsOfferedAndComesBackUnderAnother() throws IOException {
+        for (String life : List.of("first", "second")) {
+            done("topic create again --partitions 1");
+            done("produce again --input " + file(life, latin1(life + "\n")));
+            done("topic delete again --yes");
+        }
+        done("topic create again --partitions 1");
+
+        Run offer = run("topic undelete again");
+        List<String> offered =
+                Pattern.compile("again\\.[\\w-]{22}")
+                        .matcher(offer.err())
+                        .results()
+                        .map(MatchResult::group)
+                        .distinct()
+                        .toList();
+        assertThat(offer.exitCode()).isEqualTo(2);
+        assertThat(offer.err()).contains("created again", "--as NEW");
+        assertThat(offered).as(offer.err()).hasSize(2);
+
+        done("topic undelete again --as again-2");
+        done("topic undelete " + offered.get(1) + " --as again-1");
+
+        assertThat(consumed("again-2")).isEqualTo(latin1("second\n"));
+        assertThat(consumed("again-1")).isEqualTo(latin1("first\n"));
+        assertThat(consumed("again")).isEmpty();
     }
 
     @Test

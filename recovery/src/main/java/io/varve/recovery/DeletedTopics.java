@@ -10,7 +10,9 @@ import io.varve.manifest.whole.WholeObjects;
 import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
@@ -18,7 +20,8 @@ import org.apache.kafka.common.metadata.RemoveTopicRecord;
 import org.apache.kafka.common.record.internal.Record;
 
 /// Which topics were deleted: by intents in the trash, and by the history of the metadata, which is
-/// read whole. Asked only when a shard knows a partition that no topic names.
+/// read whole. Asked only when a shard knows a partition that no topic names, or several deleted
+/// topics have one name.
 final class DeletedTopics {
     private DeletedTopics() {}
 
@@ -31,6 +34,16 @@ final class DeletedTopics {
                 deleted.add(trash.topicId());
             }
         }
+        deleted.addAll(inOrder(store, metadata));
+        return deleted;
+    }
+
+    /// Those that the metadata still tells of, in the order of their deletion.
+    ///
+    /// @throws CorruptObjectException the history of the metadata is damaged
+    static List<Uuid> inOrder(ObjectStore store, Optional<PartitionPlan> metadata)
+            throws ObjectStoreException {
+        List<Uuid> deleted = new ArrayList<>();
         if (metadata.isPresent()) {
             PartitionPlan plan = metadata.get().withoutLost();
             PartitionsContent content = new PartitionsContent(store);
@@ -54,7 +67,7 @@ final class DeletedTopics {
         return deleted;
     }
 
-    private static void take(Set<Uuid> deleted, Record record) {
+    private static void take(List<Uuid> deleted, Record record) {
         if (record.hasValue()
                 && MetadataRecords.deserialize(record.value()).message()
                         instanceof RemoveTopicRecord removed) {

@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /// Finds topics in a bucket, whether they are alive or were deleted and are not gone yet. Reads,
 /// writes nothing; the cluster may be running. Stateless.
@@ -59,6 +60,12 @@ public final class TopicPlanner {
                     .orElse(Long.MAX_VALUE);
         }
 
+        Optional<Instant> deletedAt() {
+            return closed.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(Instant.ofEpochMilli(deletedAtMs()));
+        }
+
         String fullName() {
             return name + "." + id;
         }
@@ -71,6 +78,8 @@ public final class TopicPlanner {
         private final List<ShardHistory> histories = new ArrayList<>();
         private final TreeMap<String, TopicPlan> alive = new TreeMap<>();
         private final TreeMap<Uuid, Life> lives = new TreeMap<>();
+        private Optional<PartitionPlan> metadata = Optional.empty();
+        private @Nullable List<Uuid> deletions;
 
         Planning(ObjectStore store, Lineage lineage) {
             this.store = store;
@@ -96,6 +105,7 @@ public final class TopicPlanner {
                             true);
             histories.addAll(history.shards());
             TopicAssembly assembly = history.assemble(store, lineage, findings);
+            metadata = assembly.metadata();
             assembly.topics().forEach(topic -> alive.put(topic.name(), topic));
             Set<Uuid> known = new HashSet<>();
             alive.values().forEach(topic -> known.add(topic.id()));
@@ -129,9 +139,44 @@ public final class TopicPlanner {
                         topic,
                         false,
                         Optional.empty(),
-                        findings.stream().filter(finding -> isOf(finding, topic)).toList());
+                        findings.stream().filter(finding -> isOf(finding, topic)).toList(),
+                        namesakes(topic));
             }
             return deleted(find(wanted));
+        }
+
+        private List<TopicSource.Namesake> namesakes(TopicPlan topic) throws ObjectStoreException {
+            return named(topic.name()).stream()
+                    .filter(life -> !life.id.equals(topic.id()))
+                    .map(life -> new TopicSource.Namesake(life.fullName(), life.deletedAt()))
+                    .toList();
+        }
+
+        /// The one deleted last first.
+        private List<Life> named(String wanted) throws ObjectStoreException {
+            List<Life> named =
+                    lives.values().stream()
+                            .filter(life ->
+                                    wanted.equals(life.name) || wanted.equals(life.fullName()))
+                            .toList();
+            return named.size() < 2
+                    ? named
+                    : named.stream().sorted(byDeletion().reversed()).toList();
+        }
+
+        /// The metadata tells the order. The times are those of journals, of which one may hold two
+        /// deletions.
+        private Comparator<Life> byDeletion() throws ObjectStoreException {
+            if (deletions == null) {
+                try {
+                    deletions = DeletedTopics.inOrder(store, metadata);
+                } catch (CorruptObjectException _) {
+                    deletions = List.of();
+                }
+            }
+            List<Uuid> order = deletions;
+            return Comparator.comparingInt((Life life) -> order.indexOf(life.id))
+                    .thenComparingLong(Life::deletedAtMs);
         }
 
         /// Of its shards as well: what a shard lost, each of its topics may have lost.
@@ -140,13 +185,8 @@ public final class TopicPlanner {
             return about == null ? finding.isLoss() : about.equals(topic.name());
         }
 
-        private Life find(String wanted) throws RecoveryException {
-            List<Life> named =
-                    lives.values().stream()
-                            .filter(life ->
-                                    wanted.equals(life.name) || wanted.equals(life.fullName()))
-                            .sorted(Comparator.comparingLong(Life::deletedAtMs).reversed())
-                            .toList();
+        private Life find(String wanted) throws ObjectStoreException, RecoveryException {
+            List<Life> named = named(wanted);
             if (named.isEmpty()) {
                 throw new RecoveryException(
                         "the bucket holds no such topic: topic="
@@ -157,7 +197,7 @@ public final class TopicPlanner {
                                 + new TreeSet<>(
                                         lives.values().stream().map(Life::fullName).toList()));
             }
-            if (named.size() > 1 && named.get(0).deletedAtMs() == named.get(1).deletedAtMs()) {
+            if (named.size() > 1 && byDeletion().compare(named.get(0), named.get(1)) == 0) {
                 throw new RecoveryException(
                         "more than one topic of this name was deleted last, say which one: topic="
                                 + wanted
@@ -179,13 +219,7 @@ public final class TopicPlanner {
                                     .filter(finding -> isDeletedOf(finding, life))
                                     .toList());
             all.addAll(topic.findings());
-            return new TopicSource(
-                    plan,
-                    true,
-                    life.closed.isEmpty()
-                            ? Optional.empty()
-                            : Optional.of(Instant.ofEpochMilli(life.deletedAtMs())),
-                    all);
+            return new TopicSource(plan, true, life.deletedAt(), all, namesakes(plan));
         }
 
         private static boolean isDeletedOf(Finding finding, Life life) {

@@ -14,9 +14,26 @@ import java.util.Optional;
 ///   deletion is not carried out yet
 /// @param deleted whether its topic was deleted
 /// @param findings what is not as it should be, of this topic
+/// @param namesakes the other deleted topics of this name, the one deleted last first
 public record TopicSource(
-        TopicPlan topic, boolean deleted, Optional<Instant> deletedAt, List<Finding> findings) {
+        TopicPlan topic,
+        boolean deleted,
+        Optional<Instant> deletedAt,
+        List<Finding> findings,
+        List<Namesake> namesakes) {
+    /// A deleted topic of the same name.
+    ///
+    /// @param fullName `NAME.ID`
+    /// @param deletedAt empty when its deletion is not carried out yet
+    public record Namesake(String fullName, Optional<Instant> deletedAt) {
+        /// For people.
+        public String text() {
+            return fullName + deletedAt.map(at -> " (deleted at " + at + ")").orElse("");
+        }
+    }
+
     public TopicSource {
+        namesakes = List.copyOf(namesakes);
         findings = List.copyOf(findings);
     }
 

@@ -11,6 +11,8 @@ import io.varve.objectstore.ObjectStoreException;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.RecoveryPlanner;
 import io.varve.recovery.TopicPlanner;
+import io.varve.recovery.TopicSource;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -42,8 +44,9 @@ final class RecoverPlan implements Callable<Integer> {
         long gap = offsetGap.offsets();
         try (ObjectStore store = bucket.open()) {
             if (!scope.topics().isEmpty()) {
-                TopicPlanView plan =
-                        TopicPlanView.of(bucket.url(), TopicPlanner.plan(store, scope.topics()));
+                List<TopicSource> sources = TopicPlanner.plan(store, scope.topics());
+                sources.forEach(source -> Namesakes.say(output, source));
+                TopicPlanView plan = TopicPlanView.of(bucket.url(), sources);
                 output.print(plan, plan.text());
                 return plan.lost().isEmpty() ? ExitCode.DONE : ExitCode.BAD_NEWS;
             }

@@ -16,6 +16,7 @@ import io.varve.recovery.RecoveryException;
 import io.varve.recovery.TopicPlanner;
 import io.varve.recovery.TopicSource;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,13 @@ import picocli.CommandLine.Parameters;
         name = "undelete",
         description =
                 "Brings a deleted topic back, with its settings and all records at their offsets, until archive.topic.undelete.ms is over. Group offsets do not come back.",
-        footer = {"", "Example:", "  varve topic undelete orders"})
+        footer = {
+            "",
+            "If the name is in use again, give --as.",
+            "Examples:",
+            "  varve topic undelete orders",
+            "  varve topic undelete orders --as orders-old"
+        })
 public final class TopicUndelete implements Callable<Integer> {
     @Mixin private final Output output = new Output();
     @Mixin private final ClusterAccess cluster = new ClusterAccess();
@@ -50,6 +57,9 @@ public final class TopicUndelete implements Callable<Integer> {
             paramLabel = "URL")
     private @Nullable String bucket;
 
+    @Option(names = "--key-file", description = BucketAccess.KEY_FILE, paramLabel = "FILE")
+    private @Nullable Path keyFile;
+
     @Override
     public Integer call() throws CommandFailure {
         long startNs = System.nanoTime();
@@ -61,16 +71,9 @@ public final class TopicUndelete implements Callable<Integer> {
             // the topic may have lived and gone a moment ago
             var _ = each.post("/api/v1/archive/flush?segments=false", Flushed.class);
         }
-        try (ObjectStore store = new BucketAccess().open("--bucket", url)) {
-            TopicSource found = TopicPlanner.plan(store, List.of(name)).getFirst();
-            if (!found.deleted()) {
-                throw new CommandFailure(
-                        "topic is not deleted: "
-                                + name
-                                + "; `varve recover run --topic "
-                                + name
-                                + " --as NEW` makes a copy");
-            }
+        try (ObjectStore store = new BucketAccess().withKeyFile(keyFile).open("--bucket", url)) {
+            TopicSource found = deleted(store);
+            Namesakes.say(output, found);
             List<Wanted> wanted =
                     List.of(new Wanted(found, as == null ? found.topic().name() : as));
             TopicRecovery recovery = new TopicRecovery(store, store, broker, info, output::say);
@@ -90,5 +93,35 @@ public final class TopicUndelete implements Callable<Integer> {
                             + e.getMessage(),
                     e);
         }
+    }
+
+    /// A producer or a consumer may have created the topic again as soon as it was deleted.
+    private TopicSource deleted(ObjectStore store)
+            throws CommandFailure, IOException, RecoveryException {
+        TopicSource found = TopicPlanner.plan(store, List.of(name)).getFirst();
+        if (found.deleted()) {
+            return found;
+        }
+        if (found.namesakes().isEmpty() || !name.equals(found.topic().name())) {
+            throw new CommandFailure(
+                    "topic is not deleted: "
+                            + name
+                            + "; `varve recover run --topic "
+                            + name
+                            + " --as NEW` makes a copy"
+                            + (found.namesakes().isEmpty() ? "" : "; " + Namesakes.text(found)));
+        }
+        String last = found.namesakes().getFirst().fullName();
+        if (as == null) {
+            throw new CommandFailure(
+                    "topic was created again after its deletion: "
+                            + name
+                            + "; "
+                            + Namesakes.text(found)
+                            + "; `varve topic undelete "
+                            + last
+                            + " --as NEW` brings it back under another name");
+        }
+        return TopicPlanner.plan(store, List.of(last)).getFirst();
     }
 }

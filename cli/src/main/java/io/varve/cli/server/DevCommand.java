@@ -2,6 +2,7 @@
 package io.varve.cli.server;
 
 import io.varve.broker.config.BrokerConfig;
+import io.varve.cli.shell.BucketAccess;
 import io.varve.cli.shell.CommandFailure;
 import io.varve.cli.shell.Output;
 import java.nio.file.Path;
@@ -38,6 +39,9 @@ public final class DevCommand implements Callable<Integer> {
             paramLabel = "URL")
     private @Nullable String bucket;
 
+    @Option(names = "--key-file", description = BucketAccess.KEY_FILE, paramLabel = "FILE")
+    private @Nullable Path keyFile;
+
     @Option(
             names = "--kafka-port",
             description = "Kafka's port, 0: any free one (default: 9092)",
@@ -56,7 +60,7 @@ public final class DevCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailure {
-        DevSettings settings = new DevSettings(data, bucket, kafkaPort, httpPort);
+        DevSettings settings = new DevSettings(data, bucket, keyFile, kafkaPort, httpPort);
         BrokerConfig config =
                 LoadedConfig.ofStart(
                         settings.sources(

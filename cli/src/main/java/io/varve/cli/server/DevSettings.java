@@ -17,10 +17,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param data the data directory, or null: `./varve-data`
 /// @param bucket URL, or null: a directory under the data
+/// @param keyFile of an encrypted bucket
 /// @param kafkaPort, httpPort 0 for any free one; null: 9092 and 9644
 record DevSettings(
         @Nullable Path data,
         @Nullable String bucket,
+        @Nullable Path keyFile,
         @Nullable Integer kafkaPort,
         @Nullable Integer httpPort) {
     static final String PROFILE = "dev";
@@ -66,6 +68,9 @@ record DevSettings(
         }
         if (bucket != null) {
             flags.add(flag("archive.bucket", bucket, "--bucket"));
+        }
+        if (keyFile != null) {
+            flags.add(flag("object-store.encryption-key-file", keyFile.toString(), "--key-file"));
         }
         if (kafkaPort != null) {
             flags.add(flag("listeners", KAFKA + kafkaPort, "--kafka-port"));

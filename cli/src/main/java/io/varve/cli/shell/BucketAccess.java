@@ -26,6 +26,10 @@ import picocli.CommandLine.Option;
 /// other `object-store.*` settings are taken from the environment, as a broker takes them
 /// (`VARVE_OBJECT_STORE_AZURE_ACCOUNT_KEY`); without, each SDK looks where it always does.
 public final class BucketAccess {
+    /// The help of `--key-file`.
+    public static final String KEY_FILE =
+            "file with the key of an encrypted bucket (or VARVE_OBJECT_STORE_ENCRYPTION_KEY_FILE)";
+
     @Option(
             names = "--bucket",
             required = true,
@@ -33,11 +37,7 @@ public final class BucketAccess {
             paramLabel = "URL")
     private String url = "";
 
-    @Option(
-            names = "--key-file",
-            description =
-                    "file with the key of an encrypted bucket (or VARVE_OBJECT_STORE_ENCRYPTION_KEY_FILE)",
-            paramLabel = "FILE")
+    @Option(names = "--key-file", description = KEY_FILE, paramLabel = "FILE")
     private @Nullable Path keyFile;
 
     private final Map<String, String> environment;
@@ -48,6 +48,16 @@ public final class BucketAccess {
 
     BucketAccess(Map<String, String> environment) {
         this.environment = environment;
+    }
+
+    /// Access with another key, for a command that names its bucket or its key in its own way.
+    ///
+    /// @param file null: the same key
+    public BucketAccess withKeyFile(@Nullable Path file) {
+        BucketAccess other = new BucketAccess(environment);
+        other.url = url;
+        other.keyFile = file == null ? keyFile : file;
+        return other;
     }
 
     public String url() {

@@ -102,7 +102,7 @@ class ServerConfigTest {
     void anyFolderHoldsTheDataAndTheBucketOfTheDesk(String name) throws InvalidConfigException {
         Path data = folder.resolve(name);
 
-        BrokerConfig config = dev(new DevSettings(data, null, null, null), Map.of());
+        BrokerConfig config = dev(new DevSettings(data, null, null, null, null), Map.of());
 
         assertThat(config.node().dataDir()).isEqualTo(data);
         assertThat(Path.of(URI.create(config.archive().bucketUrl())))
@@ -119,7 +119,7 @@ class ServerConfigTest {
 
     @Test
     void devNeedsNothing() throws InvalidConfigException {
-        BrokerConfig config = dev(new DevSettings(null, null, null, null), Map.of());
+        BrokerConfig config = dev(new DevSettings(null, null, null, null, null), Map.of());
 
         Path data = Path.of("varve-data").toAbsolutePath();
         assertThat(config.node().dataDir()).isEqualTo(data);
@@ -130,10 +130,13 @@ class ServerConfigTest {
     }
 
     @Test
-    void optionsWinOverTheEnvironmentAndThatOverPresets() throws InvalidConfigException {
+    void optionsWinOverTheEnvironmentAndThatOverPresets()
+            throws InvalidConfigException, IOException {
+        Files.createFile(folder.resolve("key"));
         BrokerConfig config =
                 dev(
-                        new DevSettings(folder, "file:///elsewhere", 0, null),
+                        new DevSettings(
+                                folder, "file:///elsewhere", folder.resolve("key"), 0, null),
                         Map.of(
                                 "VARVE_LOG_DIRS", "/never",
                                 "VARVE_NUM_PARTITIONS", "5",
@@ -141,6 +144,8 @@ class ServerConfigTest {
 
         assertThat(config.node().dataDir()).isEqualTo(folder.toAbsolutePath());
         assertThat(config.archive().bucketUrl()).isEqualTo("file:///elsewhere");
+        assertThat(config.archive().bucketSettings().encryptionKeyFile())
+                .contains(folder.resolve("key"));
         assertThat(config.listeners().kafka().getFirst().port()).isZero();
         assertThat(config.listeners().http().port()).isZero();
         assertThat(config.topics().partitions()).isEqualTo(5);
@@ -151,7 +156,7 @@ class ServerConfigTest {
     void theBucketOfTheDeskFollowsTheDataOfTheEnvironment() throws InvalidConfigException {
         BrokerConfig config =
                 dev(
-                        new DevSettings(null, null, null, null),
+                        new DevSettings(null, null, null, null, null),
                         Map.of("VARVE_LOG_DIRS", folder.toString()));
 
         assertThat(config.archive().bucketUrl()).isEqualTo("file://" + folder.resolve("bucket"));
