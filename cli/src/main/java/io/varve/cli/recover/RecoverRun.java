@@ -33,10 +33,12 @@ import io.varve.recovery.repair.Repair;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -69,7 +71,8 @@ final class RecoverRun implements Callable<Integer> {
 
     @Option(
             names = "--force",
-            description = "go on although a broker of the old generation gave a sign of life")
+            description =
+                    "go on although a broker was alive a short time ago; a cluster that still runs is stopped for good")
     private boolean force;
 
     @Option(
@@ -96,6 +99,12 @@ final class RecoverRun implements Callable<Integer> {
             paramLabel = "URL")
     private @Nullable String targetBucket;
 
+    @Option(
+            names = "--target-key-file",
+            description = "key of the running cluster's bucket, if it is not that of --key-file",
+            paramLabel = "FILE")
+    private @Nullable Path targetKeyFile;
+
     @Override
     public Integer call() throws CommandFailure {
         long startNs = System.nanoTime();
@@ -111,7 +120,7 @@ final class RecoverRun implements Callable<Integer> {
         }
         RecoveryOptions options = options();
         try (ObjectStore store = bucket.open()) {
-            if (!confirmation.granted(output, intent(store))) {
+            if (!confirmed(store)) {
                 return ExitCode.DONE;
             }
             if (acceptLoss) {
@@ -144,16 +153,37 @@ final class RecoverRun implements Callable<Integer> {
         }
     }
 
+    /// A cluster that may still run is not given up with a mere "y".
+    private boolean confirmed(ObjectStore store)
+            throws CommandFailure, ObjectStoreException, RecoveryException {
+        Optional<LivingBrokers.Activity> recent =
+                LivingBrokers.recent(store, RecoveryOptions.ALIVE_INTERVAL);
+        if (recent.isEmpty()) {
+            return confirmation.granted(output, intent(store));
+        }
+        LivingBrokers.Activity activity = recent.get();
+        if (!force && !confirmation.dryRun()) {
+            LivingBrokers.refuse(
+                    store,
+                    activity.generation(),
+                    RecoveryOptions.ALIVE_INTERVAL,
+                    "the old cluster is still running, and a restore would stop it for good");
+        }
+        output.say(
+                "THIS WILL STOP A RUNNING CLUSTER: cluster "
+                        + activity.clusterId()
+                        + " wrote "
+                        + activity.what()
+                        + " to this bucket "
+                        + Math.max(0, activity.age().toSeconds())
+                        + " s ago. Brokers that still run stop within 10 s and cannot start again on their disks; records that are not in the bucket by then are lost. To try a restore, use a copy of the bucket.");
+        return confirmation.grantedByTyping(
+                output, intent(store), "the cluster's id", activity.clusterId());
+    }
+
     /// What is lost is written off: so first comes back what other objects still tell.
     private void bringBack(ObjectStore store) throws ObjectStoreException, RecoveryException {
         RecoveryPlan plan = RecoveryPlanner.plan(store);
-        if (!force) {
-            LivingBrokers.refuse(
-                    store,
-                    plan.source(),
-                    RecoveryOptions.careful("").aliveInterval(),
-                    "the old cluster is still running");
-        }
         List<ObjectName> lost =
                 plan.lost().stream().map(finding -> BucketKeys.parse(finding.key())).toList();
         boolean manifests =
@@ -187,9 +217,10 @@ final class RecoverRun implements Callable<Integer> {
         ClusterInfo info = broker.get("/api/v1/cluster", ClusterInfo.class);
         String url = targetBucket == null ? info.bucket() : targetBucket;
         try (ObjectStore source = bucket.open();
-                ObjectStore target = bucket.open("--target-bucket", url)) {
+                ObjectStore target = openTarget(url)) {
             List<Wanted> wanted = new ArrayList<>();
             for (TopicSource found : TopicPlanner.plan(source, topics)) {
+                Namesakes.say(output, found);
                 String name = as;
                 wanted.add(new Wanted(found, name == null ? found.topic().name() : name));
             }
@@ -216,6 +247,19 @@ final class RecoverRun implements Callable<Integer> {
                             + ": "
                             + e.getMessage(),
                     e);
+        }
+    }
+
+    private ObjectStore openTarget(String url) throws CommandFailure {
+        try {
+            return bucket.withKeyFile(targetKeyFile).open("--target-bucket", url);
+        } catch (CommandFailure e) {
+            throw e.getCause() instanceof ObjectStoreException.Denied && targetKeyFile == null
+                    ? new CommandFailure(
+                            e.getMessage()
+                                    + "; if this bucket has a key of its own, give it with --target-key-file",
+                            e)
+                    : e;
         }
     }
 

@@ -7,13 +7,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.cli.Run;
 import io.varve.cli.recover.PlanView.Found;
+import io.varve.manifest.ShardId;
+import io.varve.manifest.generation.BrokerAlive;
 import io.varve.manifest.generation.ClusterFiles;
 import io.varve.manifest.generation.ClusterIdentity;
 import io.varve.manifest.generation.GenerationClaim;
+import io.varve.manifest.key.BucketKeys;
+import io.varve.objectstore.ObjectBody;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.ObjectStores;
+import io.varve.objectstore.PutMode;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
@@ -72,6 +80,47 @@ class RecoverCommandsTest {
         try (ObjectStore store = ObjectStores.open(bucket)) {
             assertThat(ClusterFiles.generations(store)).containsExactly(1);
         }
+    }
+
+    private Run restore(String options) {
+        return Run.of(("recover run --cluster --bucket " + bucket + " " + options).split(" ", -1));
+    }
+
+    @Test
+    void aForcedRunSaysThatItWillStopARunningClusterAndScriptsGoOn() throws ObjectStoreException {
+        found();
+        assertThat(restore("--force --dry-run").err()).doesNotContain("RUNNING");
+        try (ObjectStore store = ObjectStores.open(bucket)) {
+            ClusterFiles.sayAlive(store, 1, new BrokerAlive("1-aa", 1, "PLAINTEXT://h:1", 0));
+        }
+
+        assertThat(restore("--yes --accept-loss").err())
+                .contains("a restore would stop it for good");
+        assertThat(restore("--force").err())
+                .contains("WILL STOP A RUNNING CLUSTER", "a sign of life", "not confirmed");
+        Run scripted = restore("--yes --force");
+
+        assertThat(scripted.exitCode()).as(scripted.err()).isZero();
+        assertThat(scripted.err())
+                .contains("WILL STOP A RUNNING CLUSTER", CLUSTER, "claimed: generation=2");
+    }
+
+    @Test
+    void journalsTellOfARunningClusterOnlyWhileTheyArrive() throws IOException {
+        found();
+        String journal = BucketKeys.journal(new ShardId(1, 1, 0), 0);
+        try (ObjectStore store = ObjectStores.open(bucket)) {
+            store.put(journal, ObjectBody.of(new byte[100]), PutMode.IF_ABSENT);
+        }
+        assertThat(restore("--force --dry-run").err())
+                .contains("WILL STOP A RUNNING CLUSTER", "a journal");
+
+        Files.setLastModifiedTime(
+                folder.resolve("bucket").resolve(journal), FileTime.fromMillis(1_000));
+
+        assertThat(restore("--force --dry-run").err())
+                .contains("would: restore")
+                .doesNotContain("RUNNING");
     }
 
     @Test
