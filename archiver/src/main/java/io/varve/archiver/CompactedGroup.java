@@ -8,6 +8,8 @@ import io.varve.manifest.ShardId;
 import io.varve.manifest.batch.BatchHeader;
 import io.varve.manifest.batch.Batches;
 import io.varve.manifest.pack.PackWriter;
+import io.varve.manifest.pack.SectionReader;
+import io.varve.manifest.partition.ManifestStore;
 import io.varve.manifest.partition.PartitionManifest;
 import io.varve.manifest.partition.SegmentEntry;
 import java.io.IOException;
@@ -50,7 +52,7 @@ final class CompactedGroup implements AutoCloseable {
     private final List<SegmentEntry> made = new ArrayList<>();
     private State state = State.READING;
     private int opened;
-    private @Nullable SegmentBatches reading;
+    private @Nullable SectionReader reading;
     private Iterator<BatchHeader> batches = Collections.emptyIterator();
 
     /// The first batch of the rest.
@@ -136,11 +138,11 @@ final class CompactedGroup implements AutoCloseable {
                 return;
             }
         }
-        SegmentBatches open = reading;
+        SectionReader open = reading;
         if (open != null && open.hasNext()) {
             batches = Batches.in(open.next()).iterator();
         } else if (opened < segments.size()) {
-            open = SegmentBatches.open(context.store(), manifest, segments.get(opened));
+            open = ManifestStore.openSegment(context.store(), manifest, segments.get(opened));
             compactor.enter(open.section().aborted());
             reading = open;
             opened++;

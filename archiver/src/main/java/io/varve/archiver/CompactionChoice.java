@@ -5,6 +5,7 @@ import io.varve.archiver.ArchivePolicies.Compaction;
 import io.varve.archiver.ArchivePolicies.Policy;
 import io.varve.archiver.ShardSource.HotPartition;
 import io.varve.manifest.PartitionId;
+import io.varve.manifest.partition.ManifestStore;
 import io.varve.manifest.partition.PartitionManifest;
 import io.varve.manifest.partition.SegmentEntry;
 import io.varve.manifest.partition.SegmentRun;
@@ -94,7 +95,9 @@ final class CompactionChoice {
 
     private long firstTimestampMs(PartitionManifest manifest, SegmentEntry entry)
             throws ObjectStoreException {
-        return SegmentBatches.open(context.store(), manifest, entry).section().firstTimestampMs();
+        return ManifestStore.openSegment(context.store(), manifest, entry)
+                .section()
+                .firstTimestampMs();
     }
 
     /// What was not compacted yet.

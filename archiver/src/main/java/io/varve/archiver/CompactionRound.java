@@ -6,6 +6,8 @@ import io.varve.archiver.compact.NewestOffsets;
 import io.varve.manifest.ShardId;
 import io.varve.manifest.batch.BatchHeader;
 import io.varve.manifest.batch.Batches;
+import io.varve.manifest.pack.SectionReader;
+import io.varve.manifest.partition.ManifestStore;
 import io.varve.manifest.partition.PageRef;
 import io.varve.manifest.partition.PartitionManifest;
 import io.varve.manifest.partition.SegmentEntry;
@@ -34,10 +36,10 @@ final class CompactionRound implements AutoCloseable {
     private final NewestOffsets newest;
     private PartitionManifest manifest;
 
-    /// Next offset to look at.
+    /// Next offset to look at, behind the segment that is being read.
     private long position;
 
-    private @Nullable SegmentBatches mapping;
+    private @Nullable SectionReader mapping;
 
     /// Null while keys are learned.
     private @Nullable BatchCompactor compactor;
@@ -104,16 +106,17 @@ final class CompactionRound implements AutoCloseable {
     }
 
     private void learn() throws ObjectStoreException {
-        SegmentBatches open = mapping;
+        SectionReader open = mapping;
         if (open == null) {
             Optional<SegmentEntry> next = segmentFrom(position, due.dirtyEnd());
             if (next.isEmpty()) {
                 allLearned();
                 return;
             }
-            open = SegmentBatches.open(context.store(), manifest, next.get());
+            open = ManifestStore.openSegment(context.store(), manifest, next.get());
             newest.enter(open.section().aborted());
             bytesRead += next.get().bytes();
+            position = next.get().endOffset();
             mapping = open;
         } else if (open.hasNext()) {
             for (BatchHeader batch : Batches.in(open.next())) {
@@ -123,7 +126,6 @@ final class CompactionRound implements AutoCloseable {
                 }
             }
         } else {
-            position = open.entry().endOffset();
             newest.passTo(position);
             mapping = null;
         }

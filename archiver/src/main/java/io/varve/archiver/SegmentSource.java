@@ -8,6 +8,7 @@ import io.varve.manifest.batch.Batches;
 import io.varve.manifest.pack.PackIndex;
 import io.varve.manifest.pack.PackReader;
 import io.varve.manifest.pack.PackSection;
+import io.varve.manifest.pack.SectionReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -127,8 +128,18 @@ final class SegmentSource {
         if (section.baseOffset() > offset) {
             return ByteBuffer.allocate(0);
         }
-        return Batches.between(
-                readSection(key, section, offset, maxBytes), offset, endOffset, maxBytes);
+        SectionReader reader =
+                SectionReader.of(
+                        context.store(),
+                        key,
+                        section,
+                        new SectionReader.Range(offset, endOffset, false),
+                        Math.max(maxBytes, READ_BYTES_MIN));
+        ByteBuffer batches = ByteBuffer.allocate(0);
+        while (!batches.hasRemaining() && reader.hasNext()) {
+            batches = reader.next();
+        }
+        return Batches.between(batches, offset, endOffset, maxBytes);
     }
 
     private PackIndex open(String key) throws IOException {
@@ -139,27 +150,5 @@ final class SegmentSource {
             openKey = key;
         }
         return index;
-    }
-
-    private ByteBuffer readSection(String key, PackSection section, long offset, int maxBytes)
-            throws IOException {
-        long from = 0;
-        for (PackSection.SparsePoint point : section.sparseIndex()) {
-            if (point.offset() > offset) {
-                break;
-            }
-            from = point.position();
-        }
-        long length = Math.max(maxBytes, READ_BYTES_MIN);
-        while (true) {
-            long to = Math.min(section.length(), from + length);
-            ByteBuffer bytes = PackReader.readRange(context.store(), key, section, from, to);
-            ByteBuffer whole = Batches.whole(bytes);
-            boolean holdsOffset = Batches.find(whole, offset).isPresent();
-            if (holdsOffset || to == section.length()) {
-                return whole;
-            }
-            length *= 2; // a batch larger than one read, or many small ones in front of the offset
-        }
     }
 }

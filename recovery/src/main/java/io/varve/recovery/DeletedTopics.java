@@ -51,7 +51,7 @@ final class DeletedTopics {
                     plan,
                     batch -> {
                         if (!batch.isControl()) {
-                            for (Record record : Batches.records(batch.bytes()).records()) {
+                            for (Record record : Batches.checkedRecords(batch)) {
                                 take(deleted, record);
                             }
                         }

@@ -83,7 +83,7 @@ final class GroupOffsets {
                 }
                 return;
             }
-            for (Record record : Batches.records(batch.bytes()).records()) {
+            for (Record record : Batches.checkedRecords(batch)) {
                 CoordinatorRecord decoded = decode(record);
                 if (decoded == null) {
                     continue;

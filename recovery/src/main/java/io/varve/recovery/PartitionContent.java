@@ -3,12 +3,11 @@ package io.varve.recovery;
 
 import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.batch.BatchHeader;
-import io.varve.manifest.batch.Batches;
-import io.varve.manifest.batch.CorruptBatchException;
 import io.varve.manifest.pack.PackIndex;
 import io.varve.manifest.pack.PackReader;
 import io.varve.manifest.pack.PackSection;
-import io.varve.manifest.pack.PackSection.SparsePoint;
+import io.varve.manifest.pack.SectionReader;
+import io.varve.manifest.pack.SectionReader.Range;
 import io.varve.manifest.partition.Gap;
 import io.varve.manifest.partition.ManifestStore;
 import io.varve.manifest.partition.PageRef;
@@ -18,17 +17,13 @@ import io.varve.manifest.partition.SegmentRun;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import java.nio.ByteBuffer;
-import java.util.List;
 
 /// All record batches of one partition, from the bucket alone, in the order of their offsets:
-/// segment objects as far as the manifest goes, journals behind it. Every chunk's and every batch's
-/// checksum is checked; a hole that no manifest explains is an error.
+/// segment objects as far as the manifest goes, journals behind it. A [SectionReader] reads and
+/// checks each of them; a hole that no manifest explains is an error.
 ///
-/// Owner: the caller's thread. At most [#READ_BYTES] and one batch are in memory.
+/// Owner: the caller's thread. At most one read of that reader is in memory.
 public final class PartitionContent {
-    /// At most this much is read at once, more only for one larger run between two sparse points.
-    static final int READ_BYTES = 4 << 20;
-
     private final ObjectStore store;
     private final PartitionPlan plan;
     private final boolean passesOver;
@@ -63,7 +58,7 @@ public final class PartitionContent {
         readArchived(fromOffset, sink);
         for (JournalPart part : plan.journalParts()) {
             if (wants(part)) {
-                readSection(part.key(), part.section(), plan.endOffset(), false, sink);
+                pass(SectionReader.of(store, part.key(), part.section(), rest()), sink);
             }
         }
         checkEnd();
@@ -95,18 +90,25 @@ public final class PartitionContent {
     /// The next part behind what was read, for whoever fetched its section.
     ///
     /// @param section all bytes; their chunks are checked here
-    void take(JournalPart part, ByteBuffer section, BatchSink sink) {
+    void take(JournalPart part, ByteBuffer section, BatchSink sink) throws ObjectStoreException {
         if (wants(part)) {
-            PackReader.checkChunks(
-                    part.key(), part.section(), 0, part.section().chunkCount(), section);
-            pass(part.key(), section, plan.endOffset(), false, sink);
+            pass(SectionReader.of(section, part.key(), part.section(), rest()), sink);
         }
     }
 
     /// @throws CorruptObjectException the last records are missing
     void checkEnd() {
         if (!stopped && plan.skipLeftOut(position) < plan.endOffset()) {
-            throw hole("end of what the bucket holds", plan.endOffset());
+            throw new CorruptObjectException(
+                    "records are missing: topic="
+                            + plan.topicName()
+                            + ", partition="
+                            + plan.id().partition()
+                            + ", baseOffset="
+                            + position
+                            + ", endOffset="
+                            + plan.endOffset()
+                            + ", at=end of what the bucket holds");
         }
     }
 
@@ -146,7 +148,10 @@ public final class PartitionContent {
                 continue;
             }
             PackSection section = index.sectionIn(key, manifest.id());
-            readSection(key, section, clip, entry.compacted(), sink);
+            pass(
+                    SectionReader.of(
+                            store, key, section, new Range(position, clip, entry.compacted())),
+                    sink);
             if (!stopped && entry.compacted()) {
                 position = Math.max(position, clip);
             }
@@ -164,70 +169,16 @@ public final class PartitionContent {
         }
     }
 
-    private void readSection(
-            String key, PackSection section, long clipEnd, boolean holesAllowed, BatchSink sink)
-            throws ObjectStoreException {
-        if (!section.hasRecords() || position >= clipEnd) {
-            return;
-        }
-        List<SparsePoint> points = section.sparseIndex();
-        int at = points.indexOf(section.pointForOffset(position));
-        while (at < points.size() && !stopped && position < clipEnd) {
-            int next = at + 1;
-            long from = points.get(at).position();
-            while (next < points.size()
-                    && points.get(next).position() - from < READ_BYTES
-                    && points.get(next).offset() < clipEnd) {
-                next++;
-            }
-            long to = next < points.size() ? points.get(next).position() : section.length();
-            pass(
-                    key,
-                    PackReader.readRange(store, key, section, from, to),
-                    clipEnd,
-                    holesAllowed,
-                    sink);
-            at = next;
-        }
+    /// What journals are to give.
+    private Range rest() {
+        return new Range(position, plan.endOffset(), false);
     }
 
-    private void pass(
-            String key, ByteBuffer bytes, long clipEnd, boolean holesAllowed, BatchSink sink) {
-        try {
-            for (BatchHeader batch : Batches.in(bytes)) {
-                if (batch.endOffset() <= position) {
-                    continue;
-                }
-                if (batch.baseOffset() >= clipEnd) {
-                    return;
-                }
-                batch.verify();
-                if (batch.baseOffset() > position && !holesAllowed) {
-                    throw hole(key, batch.baseOffset());
-                }
-                position = batch.endOffset();
-                if (!sink.take(batch)) {
-                    stopped = true;
-                    return;
-                }
-            }
-        } catch (CorruptBatchException e) {
-            throw new CorruptObjectException(
-                    "damaged batch: object=" + key + ", " + e.getMessage(), e);
-        }
-    }
-
-    private CorruptObjectException hole(String where, long next) {
-        return new CorruptObjectException(
-                "records are missing: topic="
-                        + plan.topicName()
-                        + ", partition="
-                        + plan.id().partition()
-                        + ", baseOffset="
-                        + position
-                        + ", endOffset="
-                        + next
-                        + ", at="
-                        + where);
+    private void pass(SectionReader reader, BatchSink sink) throws ObjectStoreException {
+        stopped =
+                !reader.forEach(batch -> {
+                    position = batch.endOffset();
+                    return sink.take(batch);
+                });
     }
 }

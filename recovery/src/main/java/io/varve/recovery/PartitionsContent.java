@@ -3,6 +3,7 @@ package io.varve.recovery;
 
 import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.pack.PackSection;
+import io.varve.manifest.pack.SectionReader;
 import io.varve.objectstore.ByteRange;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
@@ -168,7 +169,7 @@ final class PartitionsContent {
                     to == sorted.size()
                             || sorted.get(to).start() - sorted.get(to - 1).end() > NEAR_BYTES
                             || sorted.get(to).end() - sorted.get(from).start()
-                                    > PartitionContent.READ_BYTES;
+                                    > SectionReader.READ_BYTES;
             if (apart) {
                 reads.addAll(fetchRun(sorted.subList(from, to)));
                 from = to;

@@ -22,8 +22,8 @@ import org.apache.kafka.common.Uuid;
 /// for good afterwards. Until the cluster opens the topic nothing names what was written: a run
 /// that was interrupted leaves orphans, and the next one begins under another id.
 ///
-/// Owner: the caller's thread. One segment is on local disk at a time, and at most
-/// [PartitionContent#READ_BYTES] of records in memory.
+/// Owner: the caller's thread. One segment is on local disk at a time, and a few MiB of records in
+/// memory.
 public final class TopicRestore {
     /// Segment objects are this large at most: one put.
     public static final long SEGMENT_BYTES = ObjectStore.MAX_OBJECT_BYTES;

@@ -30,8 +30,7 @@ final class RecordPrinter {
     /// @return whether more are wanted
     boolean take(BatchHeader batch) {
         if (!batch.isControl()) {
-            Batches.verifyRecords(batch);
-            for (Record each : Batches.records(batch.bytes()).records()) {
+            for (Record each : Batches.checkedRecords(batch)) {
                 if (each.offset() >= from
                         && each.offset() < partition.endOffset()
                         && printed < max) {

@@ -194,6 +194,14 @@ public final class Batches {
         }
     }
 
+    /// The records of a batch whose checksum was verified.
+    ///
+    /// @throws CorruptBatchException the batch does not hold the records that it claims
+    public static Iterable<Record> checkedRecords(BatchHeader batch) {
+        verifyRecords(batch);
+        return records(batch.bytes()).records();
+    }
+
     /// A batch without records over the offsets `[baseOffset, endOffset)`: tells a reader how far
     /// it got where compaction left nothing.
     public static ByteBuffer empty(long baseOffset, long endOffset, int leaderEpoch) {

@@ -6,6 +6,9 @@ import io.varve.manifest.PartitionId;
 import io.varve.manifest.WrongIdentityException;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.key.ObjectName;
+import io.varve.manifest.pack.PackReader;
+import io.varve.manifest.pack.PackSection;
+import io.varve.manifest.pack.SectionReader;
 import io.varve.manifest.state.PartitionState.ManifestRef;
 import io.varve.manifest.whole.PutOnce;
 import io.varve.manifest.whole.WholeObjects;
@@ -191,5 +194,23 @@ public final class ManifestStore {
             }
         }
         return Optional.empty();
+    }
+
+    /// Reads the index of a segment that a manifest names, and opens all batches that it serves.
+    ///
+    /// @throws CorruptObjectException it is another object than the manifest names
+    public static SectionReader openSegment(
+            ObjectStore store, PartitionManifest manifest, SegmentEntry entry)
+            throws ObjectStoreException {
+        String key = entry.key(manifest.topicName(), manifest.id());
+        PackSection section =
+                PackReader.open(store, key, entry.bytes(), entry.indexCrc())
+                        .sectionIn(key, manifest.id());
+        return SectionReader.of(
+                store,
+                key,
+                section,
+                new SectionReader.Range(
+                        section.baseOffset(), entry.endOffset(), entry.compacted()));
     }
 }

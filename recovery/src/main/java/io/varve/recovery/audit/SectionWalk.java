@@ -2,10 +2,9 @@
 package io.varve.recovery.audit;
 
 import io.varve.manifest.batch.BatchHeader;
-import io.varve.manifest.batch.Batches;
-import io.varve.manifest.pack.PackReader;
 import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.pack.PackSection.SparsePoint;
+import io.varve.manifest.pack.SectionReader;
 import io.varve.manifest.state.EpochStart;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
@@ -16,17 +15,16 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Reads all bytes of one section, some chunks at a time: each chunk's and each batch's checksum,
-/// and whether the batches are those that the index tells. At most [#READ_BYTES], one chunk and one
-/// batch are in memory. Owner: the caller's thread.
+/// Reads all batches of one section, and compares them with what the index tells. Owner: the
+/// caller's thread.
 final class SectionWalk {
-    private static final int READ_BYTES = 4 << 20;
+    /// Holes are let through, so that they are reported as mismatches.
+    private static final SectionReader.Range ALL = new SectionReader.Range(0, Long.MAX_VALUE, true);
 
-    private final Chunks chunks;
+    private final SectionReader reader;
     private final PackSection section;
     private final boolean compacted;
     private final List<EpochStart> epochs = new ArrayList<>();
-    private ByteBuffer carried = ByteBuffer.allocate(0);
     private long position;
     private long offset;
     private long firstTimestampMs = -1;
@@ -39,21 +37,11 @@ final class SectionWalk {
     /// The first thing in which batches and index differ.
     record Mismatch(Kind kind, String fact) {}
 
-    /// Gives chunks of the section, each checked.
-    @FunctionalInterface
-    interface Chunks {
-        /// @throws io.varve.manifest.CorruptObjectException a checksum is wrong
-        ByteBuffer read(int first, int end) throws ObjectStoreException;
-    }
-
     /// Reads the section from the store.
     ///
     /// @param compacted offsets may be missing
     static SectionWalk from(ObjectStore store, String key, PackSection section, boolean compacted) {
-        return new SectionWalk(
-                (first, end) -> PackReader.readChunks(store, key, section, first, end),
-                section,
-                compacted);
+        return new SectionWalk(SectionReader.of(store, key, section, ALL), compacted);
     }
 
     /// Takes the section out of a whole object that was fetched.
@@ -61,25 +49,15 @@ final class SectionWalk {
     /// @param object from position 0 to its limit
     /// @param compacted offsets may be missing
     static SectionWalk in(ByteBuffer object, String key, PackSection section, boolean compacted) {
-        return new SectionWalk(
-                (first, end) -> {
-                    int last = end - 1;
-                    ByteBuffer bytes =
-                            object.slice(
-                                    Math.toIntExact(section.position())
-                                            + first * section.chunkBytes(),
-                                    (last - first) * section.chunkBytes()
-                                            + section.chunkLength(last));
-                    PackReader.checkChunks(key, section, first, end, bytes);
-                    return bytes;
-                },
-                section,
-                compacted);
+        ByteBuffer bytes =
+                object.slice(
+                        Math.toIntExact(section.position()), Math.toIntExact(section.length()));
+        return new SectionWalk(SectionReader.of(bytes, key, section, ALL), compacted);
     }
 
-    private SectionWalk(Chunks chunks, PackSection section, boolean compacted) {
-        this.chunks = chunks;
-        this.section = section;
+    private SectionWalk(SectionReader reader, boolean compacted) {
+        this.reader = reader;
+        this.section = reader.section();
         this.compacted = compacted;
         this.offset = section.baseOffset();
     }
@@ -87,31 +65,14 @@ final class SectionWalk {
     /// @throws io.varve.manifest.CorruptObjectException a checksum is wrong, or the bytes are no
     ///   batches
     Optional<Mismatch> read() throws ObjectStoreException {
-        int step = Math.max(1, READ_BYTES / section.chunkBytes());
-        for (int chunk = 0; chunk < section.chunkCount() && mismatch == null; chunk += step) {
-            take(chunks.read(chunk, Math.min(section.chunkCount(), chunk + step)));
-        }
-        if (mismatch == null) {
+        if (reader.forEach(this::take)) {
             compareTotals();
         }
         return Optional.ofNullable(mismatch);
     }
 
-    private void take(ByteBuffer more) {
-        ByteBuffer joined = ByteBuffer.allocate(carried.remaining() + more.remaining());
-        joined.put(carried).put(more.slice()).flip();
-        ByteBuffer whole = Batches.whole(joined);
-        for (BatchHeader batch : Batches.in(whole)) {
-            batch.verify();
-            take(batch);
-            if (mismatch != null) {
-                return;
-            }
-        }
-        carried = joined.slice(whole.remaining(), joined.remaining() - whole.remaining());
-    }
-
-    private void take(BatchHeader batch) {
+    /// @return whether all is as the index tells so far
+    private boolean take(BatchHeader batch) {
         if (!compacted || batch.baseOffset() < offset) {
             expect(Kind.BATCH_MISMATCH, "baseOffset", batch.baseOffset(), offset);
         }
@@ -148,10 +109,10 @@ final class SectionWalk {
         records += batch.recordCount();
         offset = batch.endOffset();
         position += batch.sizeInBytes();
+        return mismatch == null;
     }
 
     private void compareTotals() {
-        expect(Kind.BATCH_MISMATCH, "bytes after the last batch", carried.remaining(), 0);
         if (!compacted || offset > section.endOffset()) {
             expect(Kind.BATCH_MISMATCH, "endOffset", offset, section.endOffset());
         }
