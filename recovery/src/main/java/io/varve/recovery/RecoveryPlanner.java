@@ -173,6 +173,8 @@ public final class RecoveryPlanner {
                             .map(plan -> plan.withBaseEpoch(firstEpoch))
                             .toList();
             decisions = decisions(histories, topics);
+            findings.addAll(
+                    TornTransactions.find(store, lineage.source(), histories, topics, decisions));
             List<GroupPlan> groups = groups(histories, topics);
             List<PartitionPlan> data = new ArrayList<>(deleted);
             topics.forEach(topic -> data.addAll(topic.partitions()));

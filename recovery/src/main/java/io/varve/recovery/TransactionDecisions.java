@@ -60,6 +60,10 @@ final class TransactionDecisions {
                 atCut);
     }
 
+    boolean isAtCut() {
+        return atCut;
+    }
+
     /// Whether nothing is open.
     boolean isEmpty() {
         return wanted.isEmpty();

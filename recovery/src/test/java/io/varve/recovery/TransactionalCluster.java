@@ -16,6 +16,9 @@ import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
+import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
+import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
 import org.apache.kafka.coordinator.transaction.TransactionCoordinatorRecordSerde;
 import org.apache.kafka.coordinator.transaction.TransactionState;
 import org.apache.kafka.coordinator.transaction.generated.TransactionLogKey;
@@ -24,12 +27,14 @@ import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue.Pa
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
 /// A bucket without cuts, with one transactional producer. Partition `n` of `orders` is in shard `n
-/// + 1`; the coordinator shares shard 1 with partition 0.
+/// + 1`; the coordinator shares shard 1 with partition 0. [#OFFSETS] stands for a partition of
+///   `__consumer_offsets` in shard 4.
 ///
 /// Owner: the test's thread.
 final class TransactionalCluster {
     static final long PRODUCER = 91;
-    static final int COORDINATOR_SHARD = 1;
+    static final int OFFSETS = 3;
+    private static final int COORDINATOR_SHARD = 1;
 
     final ManualClock clock = new ManualClock();
     final MemoryObjectStore store = new MemoryObjectStore(clock);
@@ -51,9 +56,10 @@ final class TransactionalCluster {
     TransactionalCluster(boolean kip890, int epoch) throws IOException {
         this.kip890 = kip890;
         this.epoch = epoch;
-        bucket.found(3);
+        bucket.found(4);
         bucket.createTopic("orders", 3, Map.of());
         bucket.createTopic(TransactionDecisions.TOPIC, 1, Map.of());
+        bucket.createTopic(GroupOffsets.TOPIC, OFFSETS + 1, Map.of());
         state(TransactionState.EMPTY);
         bucket.journalAll();
     }
@@ -67,22 +73,51 @@ final class TransactionalCluster {
 
     /// Adds the partitions and writes a record to each.
     void begin(int... partitions) throws IOException {
-        state(TransactionState.ONGOING, partitions);
+        add(partitions);
         for (int partition : partitions) {
             write(partition);
         }
     }
 
+    void add(int... partitions) throws IOException {
+        state(TransactionState.ONGOING, partitions);
+    }
+
+    PartitionId id(int partition) {
+        return bucket.id(topic(partition), partition);
+    }
+
+    long end(int partition) {
+        return bucket.shardOf(id(partition)).ledger(id(partition)).highWatermark();
+    }
+
     void write(int partition) throws IOException {
         append(
-                "orders",
+                topic(partition),
                 partition,
                 MemoryRecords.withTransactionalRecords(
                         Compression.NONE,
                         producerId,
                         (short) epoch,
-                        sequences.merge(partition, 1, Integer::sum) - 1,
-                        new SimpleRecord(clock.millis(), new byte[1])));
+                        partition == OFFSETS ? 0 : sequences.merge(partition, 1, Integer::sum) - 1,
+                        record(partition)));
+    }
+
+    static String topic(int partition) {
+        return partition == OFFSETS ? GroupOffsets.TOPIC : "orders";
+    }
+
+    private SimpleRecord record(int partition) {
+        if (partition != OFFSETS) {
+            return new SimpleRecord(clock.millis(), new byte[1]);
+        }
+        CoordinatorRecord commit =
+                CoordinatorRecord.record(
+                        new OffsetCommitKey().setGroup("g").setTopic("orders").setPartition(0),
+                        new ApiMessageAndVersion(new OffsetCommitValue(), (short) 3));
+        GroupCoordinatorRecordSerde groups = new GroupCoordinatorRecordSerde();
+        return new SimpleRecord(
+                clock.millis(), groups.serializeKey(commit), groups.serializeValue(commit));
     }
 
     void decide(boolean commit, int... partitions) throws IOException {
@@ -110,7 +145,7 @@ final class TransactionalCluster {
     void marker(boolean commit, int partition) throws IOException {
         ControlRecordType type = commit ? ControlRecordType.COMMIT : ControlRecordType.ABORT;
         append(
-                "orders",
+                topic(partition),
                 partition,
                 MemoryRecords.withEndTransactionMarker(
                         clock.millis(),
@@ -120,18 +155,20 @@ final class TransactionalCluster {
     }
 
     private void state(TransactionState state, int... partitions) throws IOException {
-        PartitionsSchema orders =
-                new PartitionsSchema()
-                        .setTopic("orders")
-                        .setPartitionIds(Arrays.stream(partitions).boxed().toList());
+        List<PartitionsSchema> named =
+                Arrays.stream(partitions)
+                        .mapToObj(partition ->
+                                new PartitionsSchema()
+                                        .setTopic(topic(partition))
+                                        .setPartitionIds(List.of(partition)))
+                        .toList();
         TransactionLogValue value =
                 new TransactionLogValue()
                         .setProducerId(producerId)
                         .setPreviousProducerId(previousProducerId)
                         .setProducerEpoch((short) epoch)
                         .setTransactionStatus(state.id())
-                        .setTransactionPartitions(
-                                partitions.length == 0 ? List.of() : List.of(orders))
+                        .setTransactionPartitions(named)
                         .setTransactionLastUpdateTimestampMs(clock.millis() + skewMs)
                         .setClientTransactionVersion((short) (kip890 ? 2 : 0));
         CoordinatorRecord record =
@@ -155,7 +192,7 @@ final class TransactionalCluster {
         clock.pass(Duration.ofMillis(5));
     }
 
-    /// Journals the shard of a partition of `orders`.
+    /// Journals the shard of a partition.
     void journal(int partition) throws IOException {
         bucket.journal(partition + 1);
     }
@@ -164,9 +201,19 @@ final class TransactionalCluster {
         bucket.journal(COORDINATOR_SHARD);
     }
 
-    void restore() throws Exception {
+    /// Leaves only the coordinator's newest record, as compaction does.
+    void compactCoordinator() throws IOException {
+        PartitionId id = bucket.id(TransactionDecisions.TOPIC, 0);
+        journalCoordinator();
+        bucket.segment(id);
+        long end = bucket.shardOf(id).ledger(id).highWatermark();
+        bucket.compact(id, batch -> batch.endOffset() == end);
+        bucket.checkpoint(COORDINATOR_SHARD);
+    }
+
+    RecoveryReport restore() throws Exception {
         clock.pass(Duration.ofMinutes(5));
         RecoveryOptions options = RecoveryOptions.careful("test-run").withForce();
-        var _ = new RecoveryRun(store, options, clock, _ -> {}).run();
+        return new RecoveryRun(store, options, clock, _ -> {}).run();
     }
 }
