@@ -34,6 +34,13 @@ final class OldVersions {
     /// @param doomed named by `manifest`
     Versions with(PartitionManifest manifest, ObjectName.Manifest doomed)
             throws ObjectStoreException {
+        // A version that a restore left out goes alone: the one in front of it is the restore's
+        // base.
+        if (manifest.doomed().stream()
+                .anyMatch(row ->
+                        row.key().equals(doomed.key()) && row.reason().equals(OrphanScan.REASON))) {
+            return new Versions(List.of(doomed.key()), true);
+        }
         ObjectName.Manifest gone = newestGone.get(manifest.id());
         long from = gone != null && isBefore(gone, doomed) ? gone.version() : 0;
         for (DoomedObject row : manifest.doomed()) {

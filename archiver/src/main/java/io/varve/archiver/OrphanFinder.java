@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.archiver;
 
+import io.varve.archiver.ShardSource.CommandFailedException;
 import io.varve.archiver.ShardSource.HotPartition;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.checkpoint.DoomedObject;
+import io.varve.manifest.generation.Ancestry;
 import io.varve.manifest.partition.ManifestDelta;
+import io.varve.manifest.partition.ManifestStore;
 import io.varve.manifest.partition.PartitionManifest;
 import io.varve.manifest.state.PartitionState.ManifestRef;
 import io.varve.objectstore.ObjectStoreException;
@@ -32,6 +35,7 @@ final class OrphanFinder implements Stepper {
     private final Map<PartitionId, Long> nextScanMs = new HashMap<>();
     private final Map<PartitionId, ManifestRef> clean = new HashMap<>();
     private @Nullable Running running;
+    private @Nullable Ancestry ancestry;
 
     /// @param done whether all was listed
     private record Running(HotPartition hot, ManifestRef manifest, OrphanScan scan, boolean done) {}
@@ -106,6 +110,7 @@ final class OrphanFinder implements Stepper {
     /// @return false when there is nothing to look for
     private boolean begin(HotPartition hot) throws ObjectStoreException {
         if (!hot.manifest().exists()) {
+            beginManifest(hot);
             return false;
         }
         Optional<ManifestBook.Standing> standing = book.standing(hot);
@@ -123,6 +128,7 @@ final class OrphanFinder implements Stepper {
                             context.store(),
                             manifest,
                             page -> book.page(manifest, page).rows(),
+                            ancestry(),
                             storeClock.now().storeMs() - graceMs);
             running = new Running(hot, manifest.ref(), scan, false);
             return true;
@@ -130,6 +136,39 @@ final class OrphanFinder implements Stepper {
             again(hot, 0);
             throw e;
         }
+    }
+
+    /// A restore may have left out all objects of a partition. If it stays idle, nothing else would
+    /// write the manifest that dooms them; the next scan does that.
+    private void beginManifest(HotPartition hot) throws ObjectStoreException {
+        if (clean.containsKey(hot.id()) || ancestry().startsOf(hot.id()).isEmpty()) {
+            return;
+        }
+        if (ManifestStore.versions(context.store(), hot.topicName(), hot.id()).isEmpty()) {
+            clean.put(hot.id(), ManifestRef.NONE);
+        } else if (book.claim(hot.id())) {
+            try {
+                PartitionManifest first = book.ofThisGeneration(hot);
+                if (first.archivedEnd() == hot.archivedEnd()) {
+                    source.archived(hot.id(), hot.archivedEnd(), first.ref());
+                }
+                again(hot, context.settings().cleaning().graceMs());
+            } catch (CommandFailedException e) {
+                LOG.info(
+                        "orphans are looked for later: partition={}, {}", hot.id(), e.getMessage());
+            } finally {
+                book.release(hot.id());
+            }
+        }
+    }
+
+    private Ancestry ancestry() throws ObjectStoreException {
+        Ancestry known = ancestry;
+        if (known == null) {
+            known = Ancestry.of(context.store(), source.shard().generation());
+            ancestry = known;
+        }
+        return known;
     }
 
     private void again(HotPartition hot, long inMs) {

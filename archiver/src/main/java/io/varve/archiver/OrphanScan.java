@@ -2,6 +2,7 @@
 package io.varve.archiver;
 
 import io.varve.manifest.checkpoint.DoomedObject;
+import io.varve.manifest.generation.Ancestry;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.key.ObjectName;
 import io.varve.manifest.partition.DoomedPage;
@@ -21,15 +22,20 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Finds segment objects and pages of one partition that its manifest does not name, a listing at a
-/// time. Listings come in the order of offsets, so the manifest's pages are read one after another,
-/// each once, and only one is in memory. Owner: the orphan finder.
+/// time; also manifest versions that a restore has left out. Listings come in the order of offsets,
+/// so the manifest's pages are read one after another, each once, and only one is in memory. Owner:
+/// the orphan finder.
 final class OrphanScan {
     /// Most orphans of one scan: their rows must fit in a manifest.
     static final int ORPHANS_MAX = 64;
 
+    /// Why they are doomed.
+    static final String REASON = "orphan";
+
     private static final int PAGE_KEYS = 1_000;
 
     private final ObjectStore store;
+    private final Ancestry ancestry;
     private final long youngestMs;
     private final Deque<String> prefixes = new ArrayDeque<>();
     private final List<ObjectInfo> orphans = new ArrayList<>();
@@ -41,11 +47,13 @@ final class OrphanScan {
     private static final class Names {
         private final PartitionManifest manifest;
         private final RetentionRule.Rows rowsOf;
+        private final Ancestry ancestry;
         private final Set<String> doomed = new HashSet<>();
         private Optional<PageRef> around = Optional.empty();
         private @Nullable Set<String> named;
 
-        Names(PartitionManifest manifest, RetentionRule.Rows rowsOf) {
+        Names(PartitionManifest manifest, RetentionRule.Rows rowsOf, Ancestry ancestry) {
+            this.ancestry = ancestry;
             this.manifest = manifest;
             this.rowsOf = rowsOf;
             manifest.doomed().forEach(object -> doomed.add(object.key()));
@@ -63,6 +71,8 @@ final class OrphanScan {
                         manifest.pages().stream().anyMatch(page -> key.equals(keyOf(page)))
                                 || manifest.doomedPages().stream()
                                         .anyMatch(gone -> key.equals(keyOf(gone.page())));
+                case ObjectName.Manifest name ->
+                        !ancestry.leavesOut(manifest.id(), name.generation(), name.version());
                 default -> true;
             };
         }
@@ -103,12 +113,17 @@ final class OrphanScan {
             ObjectStore store,
             PartitionManifest manifest,
             RetentionRule.Rows rowsOf,
+            Ancestry ancestry,
             long youngestMs) {
+        this.ancestry = ancestry;
         this.store = store;
-        this.names = new Names(manifest, rowsOf);
+        this.names = new Names(manifest, rowsOf, ancestry);
         this.youngestMs = youngestMs;
         prefixes.add(BucketKeys.segmentPrefix(manifest.topicName(), manifest.id()));
         prefixes.add(BucketKeys.pagePrefix(manifest.topicName(), manifest.id()));
+        if (manifest.generation() > 1) {
+            prefixes.add(BucketKeys.manifestPrefix(manifest.topicName(), manifest.id()));
+        }
     }
 
     /// One listing.
@@ -149,11 +164,11 @@ final class OrphanScan {
     List<DoomedObject> orphans(
             PartitionManifest newest, RetentionRule.Rows rowsOf, long deleteAfterMs)
             throws ObjectStoreException {
-        names = new Names(newest, rowsOf);
+        names = new Names(newest, rowsOf, ancestry);
         List<DoomedObject> still = new ArrayList<>();
         for (ObjectInfo object : orphans) {
             if (!names.contain(object.key())) {
-                still.add(new DoomedObject(object.key(), object.bytes(), "orphan", deleteAfterMs));
+                still.add(new DoomedObject(object.key(), object.bytes(), REASON, deleteAfterMs));
             }
         }
         return still;

@@ -4,8 +4,9 @@ package io.varve.recovery;
 import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.checkpoint.ShardCheckpoint.ClosedPartition;
-import io.varve.manifest.generation.Cut;
+import io.varve.manifest.generation.Ancestry;
 import io.varve.manifest.key.BucketKeys;
+import io.varve.manifest.key.ObjectName;
 import io.varve.manifest.pack.ControlFact;
 import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.partition.Gap;
@@ -16,6 +17,7 @@ import io.varve.manifest.state.PartitionLedger;
 import io.varve.manifest.state.PartitionState;
 import io.varve.manifest.state.PartitionState.ManifestRef;
 import io.varve.manifest.topic.TopicDocument;
+import io.varve.manifest.whole.WholeObjects;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.recovery.Finding.Kind;
@@ -82,6 +84,7 @@ final class ClosedTopic {
                                                 + id
                                                 + ", missing="
                                                 + BucketKeys.topicJson(name, id)));
+        Ancestry ancestry = Ancestry.of(store, lineage.source());
         List<PartitionPlan> partitions = new ArrayList<>();
         for (int number = 0; number < document.partitions(); number++) {
             PartitionPlan known = open.get(number);
@@ -91,7 +94,8 @@ final class ClosedTopic {
                             : partition(
                                     new PartitionId(id, number),
                                     document.toLine(),
-                                    closed.containsKey(number)));
+                                    closed.containsKey(number),
+                                    ancestry));
         }
         return new TopicPlan(name, id, document.configs(), false, partitions);
     }
@@ -129,13 +133,16 @@ final class ClosedTopic {
         return line.isEmpty() ? Optional.empty() : Optional.of(TopicDocument.fromLine(line));
     }
 
-    private PartitionPlan partition(PartitionId partition, String topicRecord, boolean closed)
+    private PartitionPlan partition(
+            PartitionId partition, String topicRecord, boolean closed, Ancestry ancestry)
             throws ObjectStoreException {
         List<JournalPart> parts = sections.getOrDefault(partition, List.of());
         List<Gap> leftOut = lineage.leftOut().getOrDefault(partition, List.of());
-        Optional<PartitionManifest> manifest = manifest(partition);
+        Optional<Ancestry.Start> start = ancestry.startsOf(partition).stream().findFirst();
+        Optional<PartitionManifest> manifest = manifest(partition, start);
         String prefix = BucketKeys.partitionPrefix(name, partition);
-        if (manifest.isEmpty() && !store.list(prefix, "", 1).isEmpty()) {
+        if (manifest.isEmpty()
+                && hasObjects(prefix, start.map(Ancestry.Start::generation).orElse(0))) {
             findings.add(
                     lost(
                             partition,
@@ -175,28 +182,37 @@ final class ClosedTopic {
                 fact + ": topic=" + name + ", partition=" + partition.partition());
     }
 
-    /// The newest version of the generation that lived last; if it wrote none, the one that its cut
-    /// names: what an older one added behind the cut does not count.
-    private Optional<PartitionManifest> manifest(PartitionId partition)
-            throws ObjectStoreException {
+    /// What older generations wrote does not count: the restore would have named their manifest.
+    private boolean hasObjects(String prefix, int fromGeneration) throws ObjectStoreException {
+        return WholeObjects.list(store, prefix).stream()
+                .anyMatch(object ->
+                        switch (BucketKeys.parse(object.key())) {
+                            case ObjectName.Manifest manifest ->
+                                    manifest.generation() >= fromGeneration;
+                            case ObjectName.Segment segment ->
+                                    segment.generation() >= fromGeneration;
+                            default -> fromGeneration == 0;
+                        });
+    }
+
+    /// The newest version since the last restore of the partition; if there is none, the one that
+    /// this restore named. Later versions of an older generation were left out.
+    private Optional<PartitionManifest> manifest(
+            PartitionId partition, Optional<Ancestry.Start> start) throws ObjectStoreException {
         try {
-            for (ManifestRef ref : ManifestStore.versions(store, name, partition).reversed()) {
-                if (ref.generation() == lineage.source()) {
-                    return Optional.of(ManifestStore.read(store, name, partition, ref));
-                }
-            }
-            List<Cut.PartitionCut> cuts =
-                    lineage.sourceCut().map(Cut::partitions).orElse(List.of());
-            for (Cut.PartitionCut cut : cuts) {
-                if (cut.id().equals(partition)) {
-                    ManifestRef ref =
-                            new ManifestRef(cut.manifestGeneration(), cut.manifestVersion());
-                    return ref.exists()
-                            ? Optional.of(ManifestStore.read(store, name, partition, ref))
-                            : Optional.empty();
-                }
-            }
-            return ManifestStore.newest(store, name, partition, lineage.source());
+            int since = start.map(Ancestry.Start::generation).orElse(0);
+            Optional<PartitionManifest> newest =
+                    ManifestStore.newest(store, name, partition, lineage.source())
+                            .filter(manifest -> manifest.generation() >= since);
+            ManifestRef named =
+                    start.map(Ancestry.Start::row)
+                            .map(row ->
+                                    new ManifestRef(
+                                            row.manifestGeneration(), row.manifestVersion()))
+                            .orElse(ManifestRef.NONE);
+            return newest.isPresent() || !named.exists()
+                    ? newest
+                    : Optional.of(ManifestStore.read(store, name, partition, named));
         } catch (CorruptObjectException | ObjectStoreException.NotFound e) {
             findings.add(lost(partition, "manifest cannot be read: " + e.getMessage()));
             return Optional.empty();

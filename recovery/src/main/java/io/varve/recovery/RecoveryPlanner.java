@@ -41,7 +41,7 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 /// says what a restore would bring now. Stateless.
 public final class RecoveryPlanner {
     /// Leader epochs of a generation begin at a multiple of this.
-    static final int EPOCHS_PER_GENERATION = 65_536;
+    public static final int EPOCHS_PER_GENERATION = 65_536;
 
     /// Producer ids of a generation begin at the generation shifted by this.
     static final int PRODUCER_ID_BITS = 40;

@@ -202,11 +202,14 @@ public final class ManifestRebuild {
     /// Segments of this generation that the older version does not name.
     private void addOthers(Map<String, ObjectInfo> there, Set<String> known)
             throws ObjectStoreException {
+        boolean restored =
+                ClusterFiles.newestGeneration(store).orElse(0) > wanted.ref().generation();
         List<ObjectName.Segment> others = new ArrayList<>();
         for (String key : there.keySet()) {
             if (!known.contains(key)
                     && BucketKeys.parse(key) instanceof ObjectName.Segment name
-                    && name.generation() == wanted.ref().generation()) {
+                    && name.generation() == wanted.ref().generation()
+                    && !(restored && cameLater(name))) {
                 others.add(name);
             }
         }
@@ -218,6 +221,13 @@ public final class ManifestRebuild {
                 row.ifPresent(this::add);
             }
         }
+    }
+
+    /// A restore that went on from the wanted version has left out what came after it: records
+    /// behind its end, and compaction that relied on them.
+    private boolean cameLater(ObjectName.Segment name) {
+        return name.madeForVersion() > wanted.ref().version()
+                || name.endOffset() > wanted.archivedEnd();
     }
 
     /// Where compaction took records out, there are fewer than offsets.

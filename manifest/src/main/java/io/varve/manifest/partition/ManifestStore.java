@@ -4,6 +4,7 @@ package io.varve.manifest.partition;
 import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.WrongIdentityException;
+import io.varve.manifest.generation.Ancestry;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.key.ObjectName;
 import io.varve.manifest.pack.PackReader;
@@ -180,16 +181,22 @@ public final class ManifestStore {
         return versions;
     }
 
-    /// The newest version up to a generation (inclusive); empty when the partition has none. By a
-    /// listing.
+    /// The newest version up to a generation (inclusive) that no restore has left out; empty when
+    /// the partition has none. By a listing.
     ///
     /// @throws CorruptObjectException the newest one is damaged: an older one would be the wrong
     ///   answer
     public static Optional<PartitionManifest> newest(
             ObjectStore store, String topicName, PartitionId id, int upToGeneration)
             throws ObjectStoreException {
+        Ancestry ancestry = null;
         for (ManifestRef ref : versions(store, topicName, id).reversed()) {
-            if (ref.generation() <= upToGeneration) {
+            if (ref.generation() < upToGeneration && ancestry == null) {
+                ancestry = Ancestry.of(store, upToGeneration);
+            }
+            if (ref.generation() <= upToGeneration
+                    && (ancestry == null
+                            || !ancestry.leavesOut(id, ref.generation(), ref.version()))) {
                 return Optional.of(read(store, topicName, id, ref));
             }
         }

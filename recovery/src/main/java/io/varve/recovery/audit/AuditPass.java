@@ -8,6 +8,7 @@ import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.recovery.Finding.Kind;
 import io.varve.recovery.Finding.Severity;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// finding of a first look counts only when a second one, which begins later, finds the same: a
 /// cluster that writes meanwhile makes none. Thread-safe.
 final class AuditPass {
+    /// Brokers look every day for what older generations left.
+    private static final Duration SEARCHED_WITHIN = Duration.ofDays(2);
+
     /// More are counted only.
     private static final int KEPT_MAX = 50_000;
 
@@ -92,6 +96,13 @@ final class AuditPass {
     /// checkpoint is younger.
     boolean isOld(long atMs) {
         return nowMs - atMs > options.grace().toMillis();
+    }
+
+    /// Whether the restored cluster has lived long enough to collect what an older generation left.
+    boolean outlivedSearch(long atMs, Lives lives) {
+        long sinceMs = Math.max(atMs, lives.cutAtMs().getOrDefault(lives.current(), 0L));
+        return Math.min(nowMs, lives.livedUntilMs()) - sinceMs
+                > SEARCHED_WITHIN.plus(options.grace()).toMillis();
     }
 
     /// Whether brokers lived long enough behind a time to have done what was due then.

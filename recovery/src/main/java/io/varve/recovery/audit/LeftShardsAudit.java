@@ -14,7 +14,6 @@ import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.ParallelReads;
 import io.varve.recovery.Finding.Kind;
 import io.varve.recovery.Finding.Severity;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,9 +24,6 @@ import java.util.Set;
 /// made. What no checkpoint of the current generation names nobody needs: brokers look for it daily
 /// and doom it, so it is an orphan only when it stays. Owner: the audit's thread.
 final class LeftShardsAudit {
-    /// Brokers look for such objects every day, once they have checkpoints of their own.
-    private static final Duration SEARCHED_WITHIN = Duration.ofDays(2);
-
     private static final int WINDOW = 64;
 
     private final AuditPass pass;
@@ -72,12 +68,7 @@ final class LeftShardsAudit {
         if (kept.keeps(object.key())) {
             return;
         }
-        long sinceMs =
-                Math.max(
-                        object.lastModified().toEpochMilli(),
-                        lives.cutAtMs().getOrDefault(lives.current(), 0L));
-        long livedMs = Math.min(pass.nowMs(), lives.livedUntilMs());
-        if (livedMs - sinceMs > SEARCHED_WITHIN.toMillis() + pass.options().grace().toMillis()) {
+        if (pass.outlivedSearch(object.lastModified().toEpochMilli(), lives)) {
             pass.add(
                     AuditFinding.of(
                                     Kind.ORPHAN,

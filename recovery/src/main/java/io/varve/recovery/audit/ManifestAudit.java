@@ -17,6 +17,7 @@ import io.varve.recovery.Finding.Severity;
 import io.varve.recovery.audit.PartitionListing.Version;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -152,6 +153,13 @@ final class ManifestAudit {
 
     private Optional<PartitionManifest> fallBack(Version newest) throws ObjectStoreException {
         Version before = listing.versions().lowerKey(newest);
+        if (before != null && before.generation() < newest.generation()) {
+            before =
+                    lives.row(newest.generation(), listing.id())
+                            .map(row ->
+                                    new Version(row.manifestGeneration(), row.manifestVersion()))
+                            .orElse(before);
+        }
         return before != null && read(before) instanceof Reading.Whole<Read>(Read read)
                 ? Optional.of(read.manifest())
                 : Optional.empty();
@@ -288,7 +296,8 @@ final class ManifestAudit {
         }
     }
 
-    /// What an old leader added behind a cut does not count.
+    /// Versions behind the one that a cut names do not count. A restore leaves some out as a matter
+    /// of course; one that was put after the cut tells of an old leader that went on.
     private void behindCuts() {
         TreeSet<Integer> generations = new TreeSet<>();
         listing.versions().keySet().forEach(version -> generations.add(version.generation()));
@@ -300,8 +309,21 @@ final class ManifestAudit {
             }
             long named =
                     row.get().manifestGeneration() == generation ? row.get().manifestVersion() : 0;
-            Version behind = listing.versions().higherKey(new Version(generation, named));
-            if (behind != null && behind.generation() == generation) {
+            long cutAtMs = lives.cutAtMs().getOrDefault(lives.after(generation).orElseThrow(), 0L);
+            Version behind =
+                    listing
+                            .versions()
+                            .subMap(
+                                    new Version(generation, named + 1),
+                                    new Version(generation + 1, 0))
+                            .entrySet()
+                            .stream()
+                            .filter(each ->
+                                    each.getValue().lastModified().toEpochMilli() >= cutAtMs)
+                            .map(Map.Entry::getKey)
+                            .findFirst()
+                            .orElse(null);
+            if (behind != null) {
                 pass.add(
                         about(
                                 AuditFinding.of(

@@ -1,58 +1,48 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.recovery.repair;
 
-import io.varve.manifest.generation.ClusterFiles;
+import io.varve.manifest.generation.Ancestry;
 import io.varve.manifest.generation.Cut;
 import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.partition.PartitionManifest;
 import io.varve.manifest.state.EpochStart;
-import io.varve.objectstore.ObjectStoreException;
-import java.util.HashMap;
+import io.varve.recovery.RecoveryPlanner;
 import java.util.List;
-import java.util.Map;
 
-/// Where each generation of a partition ends: what an old broker wrote behind that is another
-/// history. Owner: the caller's thread.
+/// Where each generation of a partition ends: what an older one wrote behind that is another
+/// history. Immutable.
 final class History {
-    private final int newest;
-    private final Map<Integer, Long> ends = new HashMap<>();
+    private final int current;
+    private final PartitionManifest manifest;
+    private final List<Ancestry.Start> starts;
 
-    private History(int newest) {
-        this.newest = newest;
+    /// @param current the generation that runs, or ran last
+    History(int current, Ancestry ancestry, PartitionManifest manifest) {
+        this.current = current;
+        this.manifest = manifest;
+        this.starts = ancestry.startsOf(manifest.id());
     }
 
-    /// @param newest the generation to which the records belong
-    static History of(Remains remains, PartitionManifest manifest, int newest)
-            throws ObjectStoreException {
-        History history = new History(newest);
-        for (int generation = 2; generation <= newest; generation++) {
-            int next = generation;
-            List<Cut.PartitionCut> rows =
-                    Remains.readable(() -> ClusterFiles.cut(remains.store, next))
-                            .map(Cut::partitions)
-                            .orElse(List.of());
-            for (Cut.PartitionCut row : rows) {
-                if (row.id().equals(manifest.id())) {
-                    history.ends.put(generation - 1, restoredEnd(manifest, row));
-                }
-            }
-        }
-        return history;
-    }
-
-    /// The row's end lies behind markers, which begin with the new generation's first epoch.
-    private static long restoredEnd(PartitionManifest manifest, Cut.PartitionCut row) {
-        return manifest.epochStarts().stream()
-                .filter(epoch -> epoch.epoch() >= row.firstEpoch())
-                .mapToLong(EpochStart::startOffset)
-                .findFirst()
-                .orElse(row.endOffset());
-    }
-
-    /// Whether a section that a generation wrote has records that count.
+    /// Whether all records of a section that a generation wrote count.
     boolean holds(int generation, PackSection section) {
-        return generation == newest
-                || (generation < newest
-                        && section.endOffset() <= ends.getOrDefault(generation, 0L));
+        long end =
+                starts.stream()
+                        .filter(start -> start.generation() > generation)
+                        .mapToLong(start -> restoredEnd(start.row()))
+                        .min()
+                        .orElse(0);
+        return generation == current || (generation < current && section.endOffset() <= end);
+    }
+
+    /// The row's end lies behind markers, which begin with the new generation's first epoch. A row
+    /// that was made again from a later checkpoint may have a higher epoch and a later end.
+    private long restoredEnd(Cut.PartitionCut row) {
+        int firstEpoch =
+                row.firstEpoch()
+                        - Math.floorMod(row.firstEpoch(), RecoveryPlanner.EPOCHS_PER_GENERATION);
+        return manifest.epochStarts().stream()
+                .filter(epoch -> epoch.epoch() >= firstEpoch)
+                .mapToLong(EpochStart::startOffset)
+                .reduce(row.endOffset(), Math::min);
     }
 }

@@ -75,8 +75,7 @@ final class Misplaced {
     /// There may be several segments of the same offsets.
     private boolean isNamed(ObjectName.Segment name, Found pack)
             throws ObjectStoreException, RecoveryException {
-        PartitionManifest manifest =
-                remains.partition(name.partition()).flatMap(PartitionPlan::manifest).orElse(null);
+        PartitionManifest manifest = remains.manifest(name.partition()).orElse(null);
         return manifest != null
                 && ManifestStore.entry(remains.store, manifest, name)
                         .filter(entry ->

@@ -3,7 +3,9 @@ package io.varve.recovery.repair;
 
 import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.PartitionId;
+import io.varve.manifest.ShardId;
 import io.varve.manifest.VersionTooNewException;
+import io.varve.manifest.generation.Ancestry;
 import io.varve.manifest.generation.ClusterFiles;
 import io.varve.manifest.generation.ClusterIdentity;
 import io.varve.manifest.key.BucketKeys;
@@ -11,6 +13,8 @@ import io.varve.manifest.key.ObjectName;
 import io.varve.manifest.pack.PackIndex;
 import io.varve.manifest.pack.PackReader;
 import io.varve.manifest.pack.PackSection;
+import io.varve.manifest.partition.ManifestStore;
+import io.varve.manifest.partition.PartitionManifest;
 import io.varve.manifest.whole.WholeObjects;
 import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
@@ -35,9 +39,10 @@ final class Remains {
     private @Nullable RecoveryPlan plan;
     private volatile @Nullable String clusterId;
     private @Nullable List<Pack> journals;
+    private @Nullable Ancestry ancestry;
 
     /// A journal or roll-up and its index.
-    record Pack(String key, int generation, PackIndex index) {}
+    record Pack(String key, ShardId shard, PackIndex index) {}
 
     Remains(ObjectStore store) {
         this.store = store;
@@ -75,14 +80,43 @@ final class Remains {
         return plan().partition(id);
     }
 
+    /// The newest manifest of a partition that can be read. A plan may name an older one, which
+    /// fits its cut.
+    Optional<PartitionManifest> manifest(PartitionId id)
+            throws ObjectStoreException, RecoveryException {
+        PartitionPlan planned = partition(id).orElse(null);
+        if (planned == null || planned.manifest().isEmpty()) {
+            return Optional.empty();
+        }
+        int generation = plan().source();
+        return readable(() -> ManifestStore.newest(store, planned.topicName(), id, generation))
+                .or(planned::manifest);
+    }
+
+    History history(PartitionManifest manifest) throws ObjectStoreException, RecoveryException {
+        return new History(plan().source(), ancestry(), manifest);
+    }
+
+    private Ancestry ancestry() throws ObjectStoreException, RecoveryException {
+        Ancestry known = ancestry;
+        if (known == null) {
+            known = Ancestry.of(store, plan().source());
+            ancestry = known;
+        }
+        return known;
+    }
+
     /// Sections of a partition in journals, also in those that nothing needs any more.
     ///
     /// @param history tells which of them count
-    List<JournalPart> journaled(PartitionId id, History history) throws ObjectStoreException {
+    List<JournalPart> journaled(PartitionId id, History history)
+            throws ObjectStoreException, RecoveryException {
         List<JournalPart> parts = new ArrayList<>();
         for (Pack pack : journals()) {
             Optional<PackSection> section = pack.index().section(id);
-            if (section.isPresent() && history.holds(pack.generation(), section.get())) {
+            if (section.isPresent()
+                    && !ancestry().isAbandoned(pack.shard())
+                    && history.holds(pack.shard().generation(), section.get())) {
                 parts.add(new JournalPart(pack.key(), section.get()));
             }
         }
@@ -109,15 +143,13 @@ final class Remains {
     }
 
     private Optional<Pack> journal(String key) throws ObjectStoreException {
-        int generation =
-                switch (BucketKeys.parse(key)) {
-                    case ObjectName.Journal name -> name.shard().generation();
-                    case ObjectName.RollUp name -> name.shard().generation();
-                    default -> 0;
-                };
-        return generation == 0
-                ? Optional.empty()
-                : open(key).map(index -> new Pack(key, generation, index));
+        return switch (BucketKeys.parse(key)) {
+            case ObjectName.Journal name ->
+                    open(key).map(index -> new Pack(key, name.shard(), index));
+            case ObjectName.RollUp name ->
+                    open(key).map(index -> new Pack(key, name.shard(), index));
+            default -> Optional.empty();
+        };
     }
 
     /// The index of a pack; empty when it cannot be read.

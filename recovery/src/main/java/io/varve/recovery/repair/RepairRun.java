@@ -2,10 +2,12 @@
 package io.varve.recovery.repair;
 
 import io.varve.manifest.CorruptObjectException;
+import io.varve.manifest.PartitionId;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.key.ObjectName;
 import io.varve.manifest.partition.ManifestChange;
 import io.varve.manifest.partition.ManifestRebuild;
+import io.varve.manifest.partition.PartitionManifest;
 import io.varve.manifest.state.PartitionState.ManifestRef;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
@@ -211,7 +213,8 @@ public final class RepairRun {
                         manifest(
                                 remains,
                                 name.partition(),
-                                new ManifestRef(name.generation(), name.version()));
+                                new ManifestRef(name.generation(), name.version()),
+                                0);
                 case ObjectName.Page name -> page(remains, name);
                 case ObjectName.Segment name -> new SegmentRepair(remains, settings).segment(name);
                 case ObjectName.Journal _, ObjectName.Checkpoint _, ObjectName.RollUp _ ->
@@ -225,7 +228,8 @@ public final class RepairRun {
         }
     }
 
-    private Way manifest(Remains remains, io.varve.manifest.PartitionId id, ManifestRef ref)
+    /// @param endMin it must reach so far, also if the plan ends earlier
+    private Way manifest(Remains remains, PartitionId id, ManifestRef ref, long endMin)
             throws ObjectStoreException, RecoveryException {
         PartitionPlan plan = remains.partition(id).orElse(null);
         if (plan == null) {
@@ -244,7 +248,7 @@ public final class RepairRun {
                                 id,
                                 ref,
                                 plan.logStart(),
-                                plan.archivedEnd(),
+                                Math.max(plan.archivedEnd(), endMin),
                                 settings.acceptLoss()),
                         settings.random());
         return made.isEmpty()
@@ -257,16 +261,19 @@ public final class RepairRun {
     /// The next version gets pages of its own.
     private Way page(Remains remains, ObjectName.Page name)
             throws ObjectStoreException, RecoveryException {
-        ManifestRef newest =
-                remains.partition(name.partition())
-                        .flatMap(PartitionPlan::manifest)
-                        .map(manifest -> manifest.ref())
-                        .orElse(ManifestRef.NONE);
-        return newest.exists()
-                ? manifest(
-                        remains,
-                        name.partition(),
-                        new ManifestRef(newest.generation(), newest.version() + 1))
-                : new Way.None("no manifest that names it can be read");
+        PartitionManifest newest = remains.manifest(name.partition()).orElse(null);
+        if (newest == null) {
+            return new Way.None("no manifest that names it can be read");
+        }
+        if (newest.generation() < remains.plan().source()) {
+            // Its next version may be one that the restore left out, and nothing would read it.
+            return new Way.None(
+                    "it is of an older generation; restore it from an old version or a backup");
+        }
+        return manifest(
+                remains,
+                name.partition(),
+                new ManifestRef(newest.generation(), newest.version() + 1),
+                newest.archivedEnd());
     }
 }

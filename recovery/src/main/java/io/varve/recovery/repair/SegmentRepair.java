@@ -74,7 +74,7 @@ final class SegmentRepair {
             return new Way.None("no manifest that names it can be read");
         }
         PartitionPlan plan = known.get();
-        PartitionManifest manifest = plan.manifest().orElseThrow();
+        PartitionManifest manifest = remains.manifest(name.partition()).orElseThrow();
         SegmentEntry entry = ManifestStore.entry(remains.store, manifest, name).orElse(null);
         if (entry == null) {
             return new Way.None("the newest manifest does not name it any more");
@@ -85,7 +85,7 @@ final class SegmentRepair {
                     entry,
                     "it was compacted, and what compaction removed must not come back; restore it from an old version or a backup");
         }
-        List<JournalPart> all = parts(name, History.of(remains, manifest, name.generation()));
+        List<JournalPart> all = parts(name, remains.history(manifest));
         List<JournalPart> parts =
                 all.stream()
                         .filter(part ->
@@ -142,7 +142,7 @@ final class SegmentRepair {
 
     /// Everything else that has records of the partition.
     private List<JournalPart> parts(ObjectName.Segment name, History history)
-            throws ObjectStoreException {
+            throws ObjectStoreException, RecoveryException {
         List<JournalPart> parts = new ArrayList<>(remains.journaled(name.partition(), history));
         for (ObjectInfo object :
                 WholeObjects.list(
