@@ -18,7 +18,7 @@ public interface ClusterView {
         }
     }
 
-    /// A record as a read_uncommitted consumer gets it.
+    /// A record as a consumer gets it.
     ///
     /// @param headers in their order
     record RecordView(
@@ -49,4 +49,11 @@ public interface ClusterView {
     /// where the cluster has no more; it throws [java.io.UncheckedIOException].
     Iterator<RecordView> records(String topic, int partition, long fromOffset, long endOffset)
             throws IOException;
+
+    /// The last stable offset: where a read_committed consumer stops.
+    long stableOffset(String topic, int partition) throws IOException;
+
+    /// As [#records], for a read_committed consumer.
+    Iterator<RecordView> committedRecords(
+            String topic, int partition, long fromOffset, long endOffset) throws IOException;
 }

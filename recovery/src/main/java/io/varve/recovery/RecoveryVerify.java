@@ -2,6 +2,7 @@
 package io.varve.recovery;
 
 import io.varve.manifest.CorruptObjectException;
+import io.varve.manifest.PartitionId;
 import io.varve.manifest.batch.BatchHeader;
 import io.varve.manifest.batch.Batches;
 import io.varve.manifest.generation.ClusterFiles;
@@ -18,18 +19,21 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
 
 /// Compares a running cluster with what its restore brought according to the bucket: topics,
-/// configs, offsets, group offsets and every record. The cluster may have gone on since: its ends
-/// and its groups may be further, retention may have moved its starts. Of a compacted topic, the
-/// records that both have are compared: either may have been compacted further.
+/// configs, offsets, group offsets, every record, and transactions ([TransactionVerify]). The
+/// cluster may have gone on since: its ends and its groups may be further, retention may have moved
+/// its starts. Of a compacted topic, the records that both have are compared: either may have been
+/// compacted further.
 ///
 /// A cluster that was never restored, and one whose restore was so long ago that what it was made
 /// from is collected, is compared with what its bucket holds at this moment. Owner: the caller's
@@ -38,6 +42,12 @@ public final class RecoveryVerify {
     private final ObjectStore store;
     private final ClusterView cluster;
     private final List<Mismatch> mismatches = new ArrayList<>();
+
+    /// Partitions that the cluster serves as planned, and those of them that have transactions.
+    private final Set<PartitionId> sound = new HashSet<>();
+
+    private final List<PartitionPlan> transactional = new ArrayList<>();
+    private boolean sawTransaction;
     private long partitions;
     private long records;
 
@@ -61,7 +71,9 @@ public final class RecoveryVerify {
         int generation = Lineage.read(store).source();
         Optional<Cut> cut =
                 generation == 1 ? Optional.empty() : ClusterFiles.cut(store, generation);
-        RecoveryPlan plan = cut.isPresent() ? restored(cut.get()) : RecoveryPlanner.plan(store);
+        RecoveryPlan now = RecoveryPlanner.plan(store);
+        Optional<RecoveryPlan> restored = cut.isPresent() ? restored(cut.get()) : Optional.empty();
+        RecoveryPlan plan = restored.orElse(now);
         Map<String, TopicView> there = cluster.topics();
         for (TopicPlan topic : plan.topics()) {
             TopicView view = there.get(topic.name());
@@ -74,16 +86,25 @@ public final class RecoveryVerify {
         for (GroupPlan group : plan.groups()) {
             verify(group, there);
         }
+        if (cut.isPresent()) {
+            mismatches.addAll(
+                    PromisedEnds.verify(
+                            cluster, cut.get(), now, each -> sound.contains(each.id())));
+        }
+        mismatches.addAll(
+                TransactionVerify.verify(
+                        store, cluster, plan, restored.isPresent(), transactional));
         return new Verification(generation, partitions, records, mismatches);
     }
 
-    private RecoveryPlan restored(Cut cut) throws IOException, RecoveryException {
+    /// Empty when the restore's plan cannot be made again.
+    private Optional<RecoveryPlan> restored(Cut cut) throws IOException, RecoveryException {
         RecoveryPlan plan = RecoveryPlanner.planOf(store, cut);
         boolean known =
                 plan.lost().isEmpty()
                         && cut.partitions().stream()
                                 .allMatch(row -> plan.partition(row.id()).isPresent());
-        return known ? plan : RecoveryPlanner.plan(store);
+        return known ? Optional.of(plan) : Optional.empty();
     }
 
     private void add(What what, String subject, String message) {
@@ -121,7 +142,15 @@ public final class RecoveryVerify {
                     }
                 });
         for (PartitionPlan partition : topic.partitions()) {
+            int before = mismatches.size();
+            sawTransaction = false;
             verify(topic.name(), partition, isCompacted(topic, partition));
+            if (mismatches.size() == before) {
+                sound.add(partition.id());
+                if (sawTransaction) {
+                    transactional.add(partition);
+                }
+            }
         }
     }
 
@@ -214,6 +243,7 @@ public final class RecoveryVerify {
         if (batch.isControl()) {
             return true;
         }
+        sawTransaction |= batch.isTransactional();
         Batches.verifyRecords(batch);
         for (Record record : Batches.records(batch.bytes()).records()) {
             if (record.offset() < from || !theirs.isExpected(record.offset())) {

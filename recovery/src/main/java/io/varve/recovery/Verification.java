@@ -23,6 +23,8 @@ public record Verification(
         END_OFFSET,
         GROUP_OFFSET,
         RECORD,
+        TRANSACTION,
+        TORN_TRANSACTION,
         UNREADABLE;
 
         /// As in JSON: `group-offset`.

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.batch.Batches;
 import io.varve.manifest.generation.ClusterFiles;
+import io.varve.manifest.state.PartitionLedger;
+import io.varve.manifest.state.PartitionState;
 import io.varve.objectstore.memory.MemoryObjectStore;
 import io.varve.recovery.Verification.Mismatch;
 import io.varve.recovery.Verification.What;
@@ -115,6 +117,45 @@ class RecoveryVerifyTest {
         assertThat(mismatches()).isEmpty();
     }
 
+    /// The restore's own objects are collected, so the bucket agrees with the wrong cluster.
+    @Test
+    void aPartitionThatBeganAgainAtZeroIsNamedThoughItIsLongerNow() throws Exception {
+        PartitionId id = truth.id("orders", 1);
+        truth.openRestored(ClusterFiles.cut(store, 2).orElseThrow());
+        PartitionState before = truth.shardOf(id).ledger(id).snapshot();
+        truth.shardOf(id)
+                .ledgers
+                .put(
+                        id,
+                        PartitionLedger.open(
+                                id, "orders", before.topicRecord(), before.baseEpoch(), 0));
+        truth.batches.remove(id);
+        truth.append("orders", 1, 9);
+        truth.checkpoint(1);
+        cluster.records.put("orders-1", records(id));
+        assertThat(mismatches()).containsExactly(What.RECORD);
+
+        for (int shard : truth.shards.keySet()) {
+            for (PartitionId each : List.copyOf(truth.shard(shard).ledgers.keySet())) {
+                truth.segment(each);
+            }
+            truth.shard(shard).journals.removeIf(ref -> ref.key().startsWith("shards/1/"));
+            truth.createTopic("later-" + shard, 1, Map.of());
+        }
+        truth.checkpoint(0);
+        truth.checkpoint(1);
+        store.delete(
+                Restored.objects(store).keySet().stream()
+                        .filter(key -> key.startsWith("shards/1/"))
+                        .toList());
+
+        assertThat(RecoveryVerify.verify(store, cluster).mismatches())
+                .filteredOn(mismatch -> mismatch.subject().startsWith("orders"))
+                .extracting(Mismatch::message)
+                .containsExactly(
+                        "partition went on below the restored end: partition=orders-1, offset=0, expected=6");
+    }
+
     @Test
     void changedRecordIsNamedByItsOffset() throws Exception {
         List<ClusterView.RecordView> records = cluster.recordsOf("orders-1");
@@ -209,6 +250,17 @@ class RecoveryVerifyTest {
             return recordsOf(topic + "-" + partition).stream()
                     .filter(record -> record.offset() >= fromOffset && record.offset() < endOffset)
                     .iterator();
+        }
+
+        @Override
+        public long stableOffset(String topic, int partition) {
+            return endOffset(topic, partition);
+        }
+
+        @Override
+        public Iterator<RecordView> committedRecords(
+                String topic, int partition, long fromOffset, long endOffset) {
+            return records(topic, partition, fromOffset, endOffset);
         }
     }
 }

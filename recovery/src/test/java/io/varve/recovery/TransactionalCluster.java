@@ -59,7 +59,7 @@ final class TransactionalCluster {
         bucket.found(4);
         bucket.createTopic("orders", 3, Map.of());
         bucket.createTopic(TransactionDecisions.TOPIC, 1, Map.of());
-        bucket.createTopic(GroupOffsets.TOPIC, OFFSETS + 1, Map.of());
+        bucket.createTopic(GroupOffsets.TOPIC, OFFSETS + 1, Map.of("cleanup.policy", "compact"));
         state(TransactionState.EMPTY);
         bucket.journalAll();
     }

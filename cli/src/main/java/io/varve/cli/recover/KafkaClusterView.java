@@ -15,11 +15,13 @@ import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -31,6 +33,7 @@ final class KafkaClusterView implements ClusterView, AutoCloseable {
     private final ClusterAccess access;
     private final Admin admin;
     private final KafkaConsumer<byte[], byte[]> consumer;
+    private final KafkaConsumer<byte[], byte[]> committedConsumer;
     private final Map<String, Map<TopicPartition, OffsetAndMetadata>> offsets = new HashMap<>();
 
     KafkaClusterView(ClusterAccess access) throws CommandFailure {
@@ -43,6 +46,10 @@ final class KafkaClusterView implements ClusterView, AutoCloseable {
         properties.setProperty("exclude.internal.topics", "false");
         this.admin = access.admin();
         this.consumer =
+                new KafkaConsumer<>(
+                        properties, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        properties.setProperty("isolation.level", "read_committed");
+        this.committedConsumer =
                 new KafkaConsumer<>(
                         properties, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
@@ -129,6 +136,24 @@ final class KafkaClusterView implements ClusterView, AutoCloseable {
                 consumer, new TopicPartition(topic, partition), fromOffset, endOffset);
     }
 
+    @Override
+    public long stableOffset(String topic, int partition) throws IOException {
+        TopicPartition tp = new TopicPartition(topic, partition);
+        ListOffsetsOptions committed = new ListOffsetsOptions(IsolationLevel.READ_COMMITTED);
+        return ask(
+                        "cannot read the last stable offset of " + tp,
+                        admin.listOffsets(Map.of(tp, OffsetSpec.latest()), committed)
+                                .partitionResult(tp))
+                .offset();
+    }
+
+    @Override
+    public Iterator<RecordView> committedRecords(
+            String topic, int partition, long fromOffset, long endOffset) {
+        return new ConsumedRecords(
+                committedConsumer, new TopicPartition(topic, partition), fromOffset, endOffset);
+    }
+
     private <T> T ask(String what, KafkaFuture<T> answer) throws IOException {
         try {
             return access.ask(what, answer);
@@ -140,6 +165,7 @@ final class KafkaClusterView implements ClusterView, AutoCloseable {
     @Override
     public void close() {
         consumer.close();
+        committedConsumer.close();
         admin.close();
     }
 }

@@ -23,10 +23,10 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "verify",
         description =
-                "Compares a running cluster with its bucket: topics, settings, offsets, groups, every record.",
+                "Compares a running cluster with its bucket: topics, settings, offsets, groups, every record, transactions.",
         footer = {
             "",
-            "Exit code 1 when something does not match.",
+            "Exit code 1 when something does not match, or a transaction may be torn.",
             "Example:",
             "  varve recover verify --bucket file:///var/lib/varve/bucket --bootstrap 127.0.0.1:9092"
         })
