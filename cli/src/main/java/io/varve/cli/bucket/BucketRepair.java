@@ -19,6 +19,7 @@ import io.varve.recovery.repair.Repair;
 import io.varve.recovery.repair.RepairReport;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -129,7 +130,8 @@ final class BucketRepair implements Callable<Integer> {
             for (Path file : oldKeyFiles) {
                 earlier.add(MasterKey.read(file));
             }
-            return new KeysRepair(stored, MasterKey.read(keyFile.get()), earlier)
+            return new KeysRepair(
+                            stored, MasterKey.read(keyFile.get()), earlier, InstantSource.system())
                     .run(yes, acceptLoss);
         }
     }

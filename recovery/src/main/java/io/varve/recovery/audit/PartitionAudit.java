@@ -162,8 +162,7 @@ final class PartitionAudit {
 
     private void orphan(ListedSegment segment, String why) {
         String key = segment.key(topicName, id);
-        if (isOld(segment.atMs(), segment.generation() < bucket.lives().current())
-                && !bucket.kept().keeps(key)) {
+        if (isOld(segment.atMs()) && !bucket.kept().keeps(key)) {
             pass.add(
                     AuditFinding.of(Kind.ORPHAN, Severity.WARNING, key, why)
                             .about(topicName, id)
@@ -173,9 +172,7 @@ final class PartitionAudit {
     }
 
     private void orphan(ObjectInfo object, String why) {
-        long atMs = object.lastModified().toEpochMilli();
-        if (isOld(atMs, atMs < bucket.lives().cutAtMs().getOrDefault(bucket.lives().current(), 0L))
-                && !bucket.kept().keeps(object.key())) {
+        if (isOld(object.lastModified().toEpochMilli()) && !bucket.kept().keeps(object.key())) {
             pass.add(
                     AuditFinding.of(Kind.ORPHAN, Severity.WARNING, object.key(), why)
                             .about(topicName, id)
@@ -184,8 +181,11 @@ final class PartitionAudit {
     }
 
     /// What a restore has left out is old at once, and the new brokers need their time to find it.
-    private boolean isOld(long atMs, boolean ofOlderGeneration) {
-        return ofOlderGeneration ? pass.outlivedSearch(atMs, bucket.lives()) : pass.isOld(atMs);
+    private boolean isOld(long atMs) {
+        Lives lives = bucket.lives();
+        return atMs < lives.cutAtMs().getOrDefault(lives.current(), 0L)
+                ? pass.outlivedSearch(atMs, lives)
+                : pass.isOld(atMs);
     }
 
     /// Doomed objects whose time is long past, while a collector could have deleted them.

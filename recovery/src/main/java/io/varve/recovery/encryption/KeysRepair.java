@@ -35,14 +35,17 @@ public final class KeysRepair {
     private final ObjectStore bucket;
     private final MasterKey master;
     private final List<MasterKey> earlier;
+    private final InstantSource clock;
 
     /// @param bucket an encrypted one, as it is stored
     /// @param master the key that is to open the bucket
     /// @param earlier keys that rotations have replaced
-    public KeysRepair(ObjectStore bucket, MasterKey master, List<MasterKey> earlier) {
+    public KeysRepair(
+            ObjectStore bucket, MasterKey master, List<MasterKey> earlier, InstantSource clock) {
         this.bucket = bucket;
         this.master = master;
         this.earlier = List.copyOf(earlier);
+        this.clock = clock;
     }
 
     /// Empty when nothing is wrong with the keys.
@@ -53,7 +56,7 @@ public final class KeysRepair {
     public Optional<Repair> run(boolean write, boolean acceptLoss) throws ObjectStoreException {
         KeyRing keys;
         try {
-            keys = KeyRing.open(bucket, master, InstantSource.system());
+            keys = KeyRing.open(bucket, master, clock);
         } catch (CorruptObjectException e) {
             return Optional.of(rebuild(String.valueOf(e.getMessage()), write, acceptLoss));
         }
