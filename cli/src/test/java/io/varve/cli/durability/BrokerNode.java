@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
@@ -43,6 +44,7 @@ public final class BrokerNode implements AutoCloseable {
     private final Path log;
     private final Map<String, String> environment = new TreeMap<>();
     private List<String> wrapper = List.of();
+    private Function<String[], List<String>> launcher = Program::command;
     private @Nullable Process process;
 
     private BrokerNode(Path folder) {
@@ -80,6 +82,12 @@ public final class BrokerNode implements AutoCloseable {
     /// Started by this command line, which runs what follows.
     public BrokerNode wrappedBy(List<String> command) {
         wrapper = List.copyOf(command);
+        return this;
+    }
+
+    /// Started by the command line that this makes of the program's arguments.
+    BrokerNode launchedBy(Function<String[], List<String>> commandOfArguments) {
+        launcher = commandOfArguments;
         return this;
     }
 
@@ -133,7 +141,8 @@ public final class BrokerNode implements AutoCloseable {
                         .map(key -> key.getKey() + "=" + key.getValue())
                         .collect(Collectors.joining("\n", "", "\n")));
         List<String> command = new ArrayList<>(wrapper);
-        command.addAll(Program.command("server", "start", "--config", file.toString()));
+        command.addAll(
+                launcher.apply(new String[] {"server", "start", "--config", file.toString()}));
         Files.deleteIfExists(out());
         process = Program.start(command, environment, out().toFile(), log.toFile());
     }
