@@ -11,6 +11,11 @@ public interface ArchivePolicies {
     ///   more)
     Policy of(PartitionId partition);
 
+    /// Whether the cluster takes ticks, so that a restore may need more than the newest state.
+    default boolean restoresToTicks() {
+        return false;
+    }
+
     /// @param retentionMs, retentionBytes over both tiers; empty = unlimited. Bytes are per
     ///   partition, as in Kafka
     /// @param segmentBytes, segmentAgeMs when a segment object is due

@@ -41,6 +41,7 @@ final class Collector implements Stepper {
     private final ManifestBook book;
     private final StoreClock storeClock;
     private final Supplier<Checkpointer.@Nullable Verified> newestCheckpoint;
+    private final TickCover cover;
     private final DeletionGate gate;
     private final OldVersions oldVersions;
     private final Deque<HotPartition> round = new ArrayDeque<>();
@@ -67,7 +68,9 @@ final class Collector implements Stepper {
             ShardShadow shadow,
             ManifestBook book,
             StoreClock storeClock,
-            Supplier<Checkpointer.@Nullable Verified> newestCheckpoint) {
+            Supplier<Checkpointer.@Nullable Verified> newestCheckpoint,
+            TickCover cover) {
+        this.cover = cover;
         this.context = context;
         this.source = source;
         this.shadow = shadow;
@@ -96,6 +99,9 @@ final class Collector implements Stepper {
             HotPartition hot = round.peek();
             if (hot != null && !full) {
                 return gather(hot);
+            }
+            if (!(gathered.isEmpty() && pages.isEmpty()) && !cover.isCovered()) {
+                return new StepResult.Waiting(context.settings().journals().intervalMs());
             }
             if (!gathered.isEmpty()) {
                 return deleteGathered();
@@ -145,6 +151,7 @@ final class Collector implements Stepper {
             for (DoomedObject object : due(newest.doomed(), goneOfCheckpoint)) {
                 gathered.add(new Due(null, object.key(), List.of(object.key()), true));
             }
+            cover.mark();
         }
     }
 
@@ -174,6 +181,7 @@ final class Collector implements Stepper {
                     .ifPresent(doomed -> pages.add(new DuePage(manifest, doomed, page.key())));
         }
         gathered.addAll(found);
+        cover.mark();
     }
 
     private List<DoomedObject> due(Collection<DoomedObject> doomed, Set<String> gone)

@@ -18,6 +18,10 @@ public record CommittedFrame(long term, long index, long timeMs, List<Slice> sli
         slices = List.copyOf(slices);
     }
 
+    boolean hasBarrier() {
+        return slices.contains(new Barrier());
+    }
+
     /// A part of a frame, in order.
     public sealed interface Slice {}
 
@@ -30,6 +34,10 @@ public record CommittedFrame(long term, long index, long timeMs, List<Slice> sli
     /// A change of a partition that is no record.
     public record Control(PartitionId partition, String topicName, ControlFact fact)
             implements Slice {}
+
+    /// The barrier of a tick: no journal may hold content from both sides of it. The frame that
+    /// carries it comes after the tick.
+    public record Barrier() implements Slice {}
 
     /// What the archiver itself told the shard. Folded into the shadow; causes no journal.
     public record Archived(PartitionId partition, long archivedEnd, ManifestRef manifest)

@@ -68,7 +68,7 @@ final class JournalDraft {
                     switch (slice) {
                         case CommittedFrame.Data data -> add(data, frame.timeMs());
                         case CommittedFrame.Control control -> add(control);
-                        case CommittedFrame.Archived archived -> false;
+                        case CommittedFrame.Archived _, CommittedFrame.Barrier _ -> false;
                     };
         }
         endIndex = frame.index() + 1;

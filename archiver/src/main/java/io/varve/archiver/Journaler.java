@@ -28,6 +28,8 @@ import org.slf4j.LoggerFactory;
 /// uses it and continues after its end. Frames without records or facts cause no journal; the next
 /// one includes them.
 ///
+/// A journal also ends before the barrier of a tick, so that a restore can stop exactly there.
+///
 /// ```
 /// COLLECTING --due--> PUTTING --stored--> COLLECTING
 ///                     PUTTING --refused--> COLLECTING
@@ -68,7 +70,11 @@ final class Journaler implements Stepper {
     private final ShardShadow shadow;
     private final Consumer<PackIndex> onJournal;
     private final ConcurrentLinkedQueue<Flush> flushes = new ConcurrentLinkedQueue<>();
+    private final BarrierEnds barriers = new BarrierEnds();
     private State state = State.COLLECTING;
+    private boolean atBarrier;
+    private volatile long contentEndIndex;
+    private volatile long shippedEndIndex;
     private JournalDraft draft;
     private PackWriter.@Nullable Written pack;
     private volatile long lastJournaledAtMs;
@@ -90,6 +96,7 @@ final class Journaler implements Stepper {
         this.shadow = shadow;
         this.onJournal = onJournal;
         this.draft = newDraft();
+        barriers.passed(draft.firstIndex());
     }
 
     private JournalDraft newDraft() {
@@ -118,6 +125,7 @@ final class Journaler implements Stepper {
         try {
             asleep = true; // before it looks: what is committed behind its back wakes it
             boolean more = takeFrames();
+            contentEndIndex = draft.contentEndIndex();
             if (more || draft.hasContent()) {
                 asleep = false;
             }
@@ -141,6 +149,7 @@ final class Journaler implements Stepper {
 
     /// @return whether more frames are committed than were taken
     private boolean takeFrames() throws IOException {
+        atBarrier = false;
         long end = source.appliedEndIndex();
         long from = draft.endIndex();
         int room = (int) Math.max(0, context.settings().journals().bytes() - draft.bytes());
@@ -150,6 +159,13 @@ final class Journaler implements Stepper {
         List<CommittedFrame> frames = source.frames(from, Math.min(end, from + ENTRIES_MAX), room);
         long now = context.clock().millis();
         for (CommittedFrame frame : frames) {
+            if (frame.hasBarrier()) {
+                if (draft.hasContent()) {
+                    atBarrier = true;
+                    return false;
+                }
+                barriers.reached(frame.index(), draft.firstIndex());
+            }
             draft.add(frame, now);
         }
         return draft.endIndex() < end;
@@ -161,6 +177,7 @@ final class Journaler implements Stepper {
         }
         ArchiveSettings.Journals settings = context.settings().journals();
         return source.shard().isMetadata()
+                || atBarrier
                 || draft.bytes() >= settings.bytes()
                 || now - draft.firstContentMs() >= settings.intervalMs()
                 || flushWaits();
@@ -266,6 +283,7 @@ final class Journaler implements Stepper {
         pack = null;
         draft = newDraft();
         become(State.COLLECTING);
+        barriers.passed(draft.firstIndex());
         onJournal.accept(index);
         settleFlushes();
         return new StepResult.Finished();
@@ -290,10 +308,11 @@ final class Journaler implements Stepper {
     }
 
     private void settleFlushes() {
+        long reached = draft.hasContent() ? draft.firstIndex() : draft.endIndex();
+        shippedEndIndex = reached;
         if (flushes.isEmpty()) {
             return;
         }
-        long reached = draft.hasContent() ? draft.firstIndex() : draft.endIndex();
         Flushed flushed = new Flushed(reached, shadow.journaledEnds());
         for (Iterator<Flush> waiting = flushes.iterator(); waiting.hasNext(); ) {
             Flush flush = waiting.next();
@@ -304,7 +323,23 @@ final class Journaler implements Stepper {
         }
     }
 
+    /// @see BarrierEnds#at
+    CompletableFuture<Long> endAtBarrier(long index) {
+        return barriers.at(index);
+    }
+
+    /// End of the last entry with records or facts that was seen, journaled or not.
+    long contentEndIndex() {
+        return Math.max(contentEndIndex, shadow.position().endIndex());
+    }
+
+    /// All records and facts below this index are in the bucket.
+    long shippedEndIndex() {
+        return shippedEndIndex;
+    }
+
     private void failFlushes() {
+        barriers.passed(Long.MAX_VALUE);
         for (Flush flush = flushes.poll(); flush != null; flush = flushes.poll()) {
             flush.done()
                     .completeExceptionally(

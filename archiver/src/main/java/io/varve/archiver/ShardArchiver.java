@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -110,6 +111,33 @@ public final class ShardArchiver implements AutoCloseable {
                     CompletableFuture<Flushed> flushed = open.journaler().flush(untilIndex);
                     wake("journaler");
                     return flushed;
+                });
+    }
+
+    /// Takes note of the newest tick that is in the bucket.
+    ///
+    /// @param tickEnd where this shard's journals end in it; empty when it does not name the shard
+    /// @return whether the shard has accepted anything that the tick lacks
+    /// @throws IllegalStateException the shard's state was not read from the bucket yet
+    public boolean isAheadOfTick(OptionalLong tickEnd) {
+        ShardJobs.Open open = jobs.open();
+        if (open == null) {
+            throw new IllegalStateException("archive is not open yet: shard=" + source.shard());
+        }
+        tickEnd.ifPresent(open.cover()::tickEndsAt);
+        return tickEnd.isEmpty() || tickEnd.getAsLong() != open.journaler().contentEndIndex();
+    }
+
+    /// Ships at once everything before the barrier of a tick.
+    ///
+    /// @param index of the applied Raft entry that carries the barrier
+    /// @return where the journals end then; fails when this leadership ends before
+    public CompletableFuture<Long> endAtBarrier(long index) {
+        return jobs.opened()
+                .thenCompose(open -> {
+                    CompletableFuture<Long> end = open.journaler().endAtBarrier(index);
+                    wake("journaler");
+                    return end;
                 });
     }
 

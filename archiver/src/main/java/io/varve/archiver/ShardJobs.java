@@ -49,6 +49,7 @@ final class ShardJobs {
             ShardShadow shadow,
             ManifestBook book,
             Journaler journaler,
+            TickCover cover,
             Checkpointer checkpointer,
             SegmentChoice segments,
             List<Segmenter> segmenters,
@@ -238,17 +239,22 @@ final class ShardJobs {
             segmenters.add(new Segmenter(context, source, shadow, book, segments, room));
         }
         SegmentReplacer replacer = new SegmentReplacer(source, book);
+        Journaler journaler =
+                new Journaler(context.forJournals(), source, shadow, topics::onJournal);
+        TickCover cover = new TickCover(source, shadow, journaler, policies);
         return new Open(
                 shadow,
                 book,
-                new Journaler(context.forJournals(), source, shadow, topics::onJournal),
+                journaler,
+                cover,
                 checkpointer,
                 segments,
                 List.copyOf(segmenters),
                 new Merger(context, source, policies, book, replacer),
                 new Compactor(context, source, policies, book, replacer, room),
                 new RetentionStepper(context, source, policies, book, storeClock),
-                new Collector(context, source, shadow, book, storeClock, checkpointer::newest),
+                new Collector(
+                        context, source, shadow, book, storeClock, checkpointer::newest, cover),
                 new OrphanFinder(context, source, book, storeClock),
                 new Scrubber(
                         context,

@@ -12,6 +12,7 @@ import io.varve.manifest.PartitionId;
 import io.varve.manifest.ShardId;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.objectstore.ProbeResult.Outcome;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import org.apache.kafka.metadata.BrokerRegistration;
 
 /// Splits shards that this broker leads, and has others split theirs. Thread-safe.
 public final class ShardSplitting implements ShardSplits {
@@ -35,8 +35,6 @@ public final class ShardSplitting implements ShardSplits {
 
     /// Longer than a split may take.
     private static final Duration SPLIT_LIMIT = Duration.ofSeconds(150);
-
-    private static final Duration KNOWN_LIMIT = Duration.ofSeconds(2);
 
     private final String clusterId;
     private final ObjectStore store;
@@ -78,7 +76,8 @@ public final class ShardSplitting implements ShardSplits {
 
     @Override
     public CompletableFuture<Outcome> split(int from, ShardId to, List<PartitionId> partitions) {
-        return olderBroker()
+        // An older version would begin the new shard without its partitions.
+        return OlderBrokers.first(view, peers, KNOWN)
                 .thenCompose(older ->
                         older.isPresent()
                                 ? CompletableFuture.completedFuture(
@@ -86,26 +85,6 @@ public final class ShardSplitting implements ShardSplits {
                                                 "a broker does not answer, or runs an older version: broker="
                                                         + older.get()))
                                 : splitAnywhere(from, to, partitions));
-    }
-
-    /// An older version would begin the new shard without its partitions.
-    private CompletableFuture<Optional<Integer>> olderBroker() {
-        CompletableFuture<Optional<Integer>> older =
-                CompletableFuture.completedFuture(Optional.empty());
-        for (BrokerRegistration broker : view.metadata().image().cluster().brokers().values()) {
-            Optional<HostPort> address = view.aliveAt(broker.id());
-            if (broker.id() != view.nodeId() && address.isPresent()) {
-                older =
-                        older.thenCombine(
-                                peers.ask(address.get().toString(), KNOWN, new byte[0], KNOWN_LIMIT)
-                                        .handle((_, error) -> error == null),
-                                (found, knows) ->
-                                        found.isPresent() || knows
-                                                ? found
-                                                : Optional.of(broker.id()));
-            }
-        }
-        return older;
     }
 
     private CompletableFuture<Outcome> splitAnywhere(

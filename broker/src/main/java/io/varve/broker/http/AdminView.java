@@ -158,7 +158,16 @@ public interface AdminView {
     record FailingJob(
             String job, int broker, @Nullable Integer shard, boolean stopped, String error) {}
 
-    record Flushed(List<FlushedPartition> partitions) {}
+    
+    /// @param noTick why no tick covers what was flushed, so that a restore would lack the newest
+    ///   transactions and group offsets; null when one does
+    record Flushed(
+            List<FlushedPartition> partitions,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String noTick) {
+        public Flushed(List<FlushedPartition> partitions) {
+            this(partitions, null);
+        }
+    }
 
     record FlushedPartition(String topic, int partition, long endOffset) {}
 

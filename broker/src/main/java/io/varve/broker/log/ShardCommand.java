@@ -75,5 +75,7 @@ public sealed interface ShardCommand {
     record RaiseFloor(long endIndex, long term) implements ShardCommand {}
 
     /// A mark in the log.
+    ///
+    /// @param tick the random id of the tick that ends before this frame; 0 for any other mark
     record Barrier(long tick) implements ShardCommand {}
 }

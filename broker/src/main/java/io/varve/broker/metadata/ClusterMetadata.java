@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.common.Uuid;
@@ -157,6 +158,11 @@ public final class ClusterMetadata {
     /// The data shards, as of [#image()].
     public ShardTable shards() {
         return applied.shards();
+    }
+
+    /// Numbers of the shards that carry a partition, or are about to.
+    public Set<Integer> usedShards() {
+        return EmptyShards.used(image());
     }
 
     /// Whether a shard was deleted because it carried nothing.

@@ -36,6 +36,7 @@ import io.varve.broker.cluster.ShardRuntimes;
 import io.varve.broker.cluster.ShardSet;
 import io.varve.broker.cluster.ShardSplitting;
 import io.varve.broker.cluster.ShippedDeletions;
+import io.varve.broker.cluster.Ticks;
 import io.varve.broker.cold.ColdTier;
 import io.varve.broker.config.BrokerConfig;
 import io.varve.broker.config.BrokerConfigs;
@@ -98,6 +99,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -161,6 +163,7 @@ public final class Broker implements AutoCloseable {
     private final ClusterRaft raft;
     private final PeerView view;
     private final ShardSplitting splitting;
+    private final Ticks ticks;
     private final Loggers loggers;
     private final BackgroundLoops loops = new BackgroundLoops(clock);
     private final DelayTimer timer = new DelayTimer(loops.record("timer"));
@@ -364,6 +367,7 @@ public final class Broker implements AutoCloseable {
                         view,
                         peers,
                         background);
+        ticks = ticks(identity);
         raft = new ClusterRaft(shards, duties, view, peers);
         producerIds = new ProducerIds(link::producerIdBlock);
         audit = AuditLog.open(directory.root().resolve("audit"), clock);
@@ -490,12 +494,28 @@ public final class Broker implements AutoCloseable {
                 ShardCalls.handlers(shards.dataShards(), shards::runs, () -> !pressure.full()));
         handlers.putAll(ShardLeaving.handler(shards, metadata));
         handlers.putAll(splitting.handlers());
+        handlers.putAll(ticks.handlers());
         handlers.putAll(forwarding.handler());
         handlers.putAll(coordinators.transactions().handlers());
         handlers.putAll(coordinators.shares().handlers());
         handlers.putAll(raft.handler());
         handlers.putAll(MetadataCopies.handler(metadata));
         return handlers;
+    }
+
+    private Ticks ticks(DirectoryIdentity identity) {
+        return new Ticks(
+                new Ticks.Parts(
+                        identity.generation(),
+                        controller,
+                        metadata,
+                        runtimes,
+                        clock,
+                        new SecureRandom()),
+                new ShardLeaders(shards.dataShards(), view),
+                peers,
+                link,
+                Duration.ofMillis(config.archive().intervalMs()));
     }
 
     private boolean diskFull() {
@@ -546,7 +566,7 @@ public final class Broker implements AutoCloseable {
                         bucket.store().as(Priority.READ),
                         link,
                         new BrokerDrains(link, view, peers, states),
-                        loops);
+                        loops, ticks);
         try {
             return AdminHttp.start(
                     new InetSocketAddress(address.host(), address.port()),
@@ -709,6 +729,7 @@ public final class Broker implements AutoCloseable {
         loops.repeat("reconcile", RECONCILE_INTERVAL, this::reconcile);
         loops.step("membership", membership::step);
         loops.step("leader-duties", duties::step);
+        loops.step("ticks", ticks::step);
         loops.repeat(
                 "tend-cluster",
                 TEND_INTERVAL,

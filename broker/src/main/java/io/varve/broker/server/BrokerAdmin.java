@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.server;
 
+import io.varve.archiver.Flushed;
 import io.varve.archiver.JobStatus;
 import io.varve.archiver.ShardArchiver;
 import io.varve.archiver.ShardArchiver.PartitionArchive;
@@ -10,7 +11,19 @@ import io.varve.broker.cluster.ClusterStates;
 import io.varve.broker.cluster.LeaderDuties;
 import io.varve.broker.cluster.ShardArchiving.Running;
 import io.varve.broker.cluster.ShardRuntime;
+import io.varve.broker.cluster.Ticks;
 import io.varve.broker.http.AdminView;
+import io.varve.broker.http.AdminView.ArchiveStatus;
+import io.varve.broker.http.AdminView.CarriedShards;
+import io.varve.broker.http.AdminView.ClusterInfo;
+import io.varve.broker.http.AdminView.ClusterState;
+import io.varve.broker.http.AdminView.FlushedPartition;
+import io.varve.broker.http.AdminView.Job;
+import io.varve.broker.http.AdminView.PartitionStorage;
+import io.varve.broker.http.AdminView.RestoreRefusedException;
+import io.varve.broker.http.AdminView.ShardStatus;
+import io.varve.broker.http.AdminView.TopicStorage;
+import io.varve.broker.http.AdminView.UnavailableException;
 import io.varve.broker.metadata.ClusterMetadata;
 import io.varve.broker.metadata.TopicResult;
 import io.varve.broker.metadata.TopicToRestore;
@@ -46,6 +59,7 @@ import org.jspecify.annotations.Nullable;
 final class BrokerAdmin implements AdminView {
     private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration TICK_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(60);
 
     private final Supplier<ClusterInfo> cluster;
@@ -57,6 +71,7 @@ final class BrokerAdmin implements AdminView {
     private final ControllerLink controller;
     private final BrokerDrains drains;
     private final BackgroundLoops loops;
+    private final Ticks ticks;
 
     BrokerAdmin(
             Supplier<ClusterInfo> cluster,
@@ -67,7 +82,7 @@ final class BrokerAdmin implements AdminView {
             ObjectStore store,
             ControllerLink controller,
             BrokerDrains drains,
-            BackgroundLoops loops) {
+            BackgroundLoops loops, Ticks ticks) {
         this.cluster = cluster;
         this.states = states;
         this.duties = duties;
@@ -77,6 +92,7 @@ final class BrokerAdmin implements AdminView {
         this.controller = controller;
         this.drains = drains;
         this.loops = loops;
+        this.ticks = ticks;
     }
 
     @Override
@@ -297,6 +313,7 @@ final class BrokerAdmin implements AdminView {
         for (ShardRuntime shard : led) {
             ends.putAll(journaledEnds(shard, deadlineNs));
         }
+        String noTick = led.isEmpty() ? null : ticks.takeNow(TICK_TIMEOUT).orElse(null);
         List<FlushedPartition> flushed = new ArrayList<>();
         for (ShardRuntime shard : led) {
             List<PartitionView> wanted = wanted(shard, topic);
@@ -311,7 +328,7 @@ final class BrokerAdmin implements AdminView {
         flushed.sort(
                 Comparator.comparing(FlushedPartition::topic)
                         .thenComparingInt(FlushedPartition::partition));
-        return new Flushed(flushed);
+        return new Flushed(flushed, noTick);
     }
 
     private List<PartitionView> wanted(ShardRuntime shard, @Nullable String topic) {

@@ -2,13 +2,17 @@
 package io.varve.broker.server;
 
 import io.varve.archiver.ArchivePolicies;
+import io.varve.archiver.ArchivePolicies.Compaction;
+import io.varve.archiver.ArchivePolicies.Policy;
 import io.varve.broker.config.BrokerConfig;
 import io.varve.broker.config.TopicPolicy;
 import io.varve.broker.metadata.ClusterMetadata;
 import io.varve.broker.metadata.TopicPolicies;
 import io.varve.manifest.PartitionId;
+import io.varve.manifest.metadata.Tick;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 
 /// What topics' configurations ask of the archiver. A topic that is not in the metadata (any more)
@@ -16,6 +20,13 @@ import org.apache.kafka.image.TopicImage;
 record TopicArchivePolicies(
         ClusterMetadata metadata, TopicPolicies topics, BrokerConfig.Archive defaults)
         implements ArchivePolicies {
+    /// Also while the metadata is not known yet.
+    @Override
+    public boolean restoresToTicks() {
+        MetadataImage image = metadata.image();
+        return image.isEmpty() || Tick.of(image.configs()).isPresent();
+    }
+
     @Override
     public Policy of(PartitionId partition) {
         Optional<TopicImage> topic = metadata.topic(partition.topicId());

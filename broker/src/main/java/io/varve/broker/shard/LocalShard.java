@@ -359,6 +359,26 @@ public final class LocalShard implements Shard, AutoCloseable {
         return writer.hold(partitions);
     }
 
+    /// @see ShardWriter#pause
+    public CompletableFuture<Boolean> pause(long tick, Duration limit) {
+        return writer.pause(tick, limit);
+    }
+
+    /// Ends a pause with the tick's barrier.
+    ///
+    /// @return completes when the barrier is applied, or refused
+    public CompletableFuture<CommandOutcome> resumeAfterBarrier(long tick) {
+        CompletableFuture<CommandOutcome> done = new CompletableFuture<>();
+        writer.resume(
+                tick, new Pending.Command(new ShardCommand.Barrier(tick), done, deadlineNs()));
+        return done;
+    }
+
+    /// Ends the pause of a tick that was given up.
+    public void resume(long tick) {
+        writer.resume(tick, null);
+    }
+
     /// Lets partitions go that are held: they live on in another shard.
     ///
     /// @return completes when that is applied, for all or for none

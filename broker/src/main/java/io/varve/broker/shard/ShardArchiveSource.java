@@ -3,6 +3,8 @@ package io.varve.broker.shard;
 
 import io.varve.archiver.CommittedFrame;
 import io.varve.archiver.ShardSource;
+import io.varve.archiver.ShardSource.CommandFailedException;
+import io.varve.archiver.ShardSource.HotPartition;
 import io.varve.broker.log.CommandSlice;
 import io.varve.broker.log.CommittedEntry;
 import io.varve.broker.log.DataSlice;
@@ -200,7 +202,8 @@ public final class ShardArchiveSource implements ShardSource {
             case ShardCommand.SetArchived c ->
                     List.of(new CommittedFrame.Archived(c.id(), c.archivedEnd(), c.manifest()));
             case ShardCommand.RaiseFloor c -> List.of();
-            case ShardCommand.Barrier c -> List.of();
+            case ShardCommand.Barrier c ->
+                    c.tick() == 0 ? List.of() : List.of(new CommittedFrame.Barrier());
         };
     }
 

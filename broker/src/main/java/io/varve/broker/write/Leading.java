@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// One leadership of a shard, with all that it assumes. A new leadership starts from applied state
@@ -19,6 +20,8 @@ final class Leading {
     private final UnknownProducers unknownProducers = new UnknownProducers();
     private Set<PartitionId> held = Set.of();
     private boolean goesAway;
+    private long pausedTick; // 0: a frame was made since the last pause
+    private long pausedUntilNs;
 
     Leading(long term, Function<PartitionId, Optional<PartitionReplica>> applied) {
         this.term = term;
@@ -42,6 +45,27 @@ final class Leading {
     /// From now on nothing is appended to these partitions, and to all others again.
     void hold(Set<PartitionId> partitions) {
         held = Set.copyOf(partitions);
+    }
+
+    /// No frame is made until the tick goes on, or the time is over.
+    void pause(long tick, long untilNs) {
+        pausedTick = tick;
+        pausedUntilNs = untilNs;
+    }
+
+    boolean isPaused(LongSupplier nanos) {
+        return pausedTick != 0 && nanos.getAsLong() - pausedUntilNs < 0;
+    }
+
+    /// Ends the pause of a tick.
+    ///
+    /// @return false when a frame was made since it began
+    boolean resume(long tick) {
+        boolean unbroken = pausedTick == tick;
+        if (unbroken) {
+            pausedTick = 0;
+        }
+        return unbroken;
     }
 
     boolean holds(PartitionId id) {
@@ -68,6 +92,7 @@ final class Leading {
     }
 
     void submitted(Frame frame) {
+        pausedTick = 0;
         for (PartitionId id : frame.partitions()) {
             SpeculativePartition partition = assumed.get(id);
             if (partition != null) {

@@ -114,6 +114,10 @@ public final class ShardWriter implements Runnable {
                 implements Event {}
 
         record LetGo(List<Pending.Command> closings) implements Event {}
+
+        record Pause(long tick, Duration limit, CompletableFuture<Boolean> done) implements Event {}
+
+        record Resume(long tick, Pending.@Nullable Command barrier) implements Event {}
     }
 
     private static final Event.RoleHint ROLE_HINT = new Event.RoleHint();
@@ -197,10 +201,7 @@ public final class ShardWriter implements Runnable {
     /// @return fails with the reason when the other did not take over in time
     public CompletableFuture<Void> handOver(RaftPeerName next, Duration limit) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        inbox.add(new Event.HandOver(next, limit, done));
-        if (ended) {
-            refuseInbox();
-        }
+        post(new Event.HandOver(next, limit, done));
         return done;
     }
 
@@ -210,17 +211,37 @@ public final class ShardWriter implements Runnable {
     /// @return fails when this broker does not lead
     public CompletableFuture<Boolean> hold(Set<PartitionId> partitions) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
-        inbox.add(new Event.Hold(partitions, done));
-        if (ended) {
-            refuseInbox();
-        }
+        post(new Event.Hold(partitions, done));
         return done;
     }
 
     /// Closes partitions that are held, all in one frame. Refused when they are not held any more:
     /// something may have been appended. Any thread.
     public void letGo(List<Pending.Command> closings) {
-        inbox.add(new Event.LetGo(closings));
+        post(new Event.LetGo(closings));
+    }
+
+    /// Makes no frame until [#resume], at most for `limit`. Requests wait meanwhile, and frames in
+    /// flight go on. Any thread.
+    ///
+    /// @param tick not 0
+    /// @return fails when this broker does not lead
+    public CompletableFuture<Boolean> pause(long tick, Duration limit) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        post(new Event.Pause(tick, limit, done));
+        return done;
+    }
+
+    /// Ends a pause. Any thread.
+    ///
+    /// @param barrier goes into the next frame; refused when a frame was made since the pause
+    ///   began. Null when the tick was given up
+    public void resume(long tick, Pending.@Nullable Command barrier) {
+        post(new Event.Resume(tick, barrier));
+    }
+
+    private void post(Event event) {
+        inbox.add(event);
         if (ended) {
             refuseInbox();
         }
@@ -320,6 +341,8 @@ public final class ShardWriter implements Runnable {
                 case Event.HandOver asked -> asked.done().completeExceptionally(notLed());
                 case Event.Hold hold -> hold.done().completeExceptionally(notLed());
                 case Event.LetGo(List<Pending.Command> closings) -> refuseNotHeld(closings);
+                case Event.Pause pause -> pause.done().completeExceptionally(notLed());
+                case Event.Resume resume -> endPause(resume);
                 default -> {}
             }
         }
@@ -341,6 +364,8 @@ public final class ShardWriter implements Runnable {
             }
             case Event.Hold hold -> hold(hold);
             case Event.LetGo(List<Pending.Command> closings) -> closeHeld(closings);
+            case Event.Pause pause -> beginPause(pause);
+            case Event.Resume resume -> endPause(resume);
         }
     }
 
@@ -352,6 +377,35 @@ public final class ShardWriter implements Runnable {
             current.hold(hold.partitions());
             hold.done().complete(true);
         }
+    }
+
+    private void beginPause(Event.Pause pause) {
+        Leading current = leading;
+        if (current == null) {
+            pause.done().completeExceptionally(notLed());
+        } else {
+            current.pause(pause.tick(), nanos.getAsLong() + pause.limit().toNanos());
+            pause.done().complete(true);
+        }
+    }
+
+    private void endPause(Event.Resume resume) {
+        Leading current = leading;
+        boolean unbroken = current != null && current.resume(resume.tick());
+        Pending.Command barrier = resume.barrier();
+        if (barrier != null && unbroken) {
+            addFirst(barrier);
+        } else if (barrier != null) {
+            barrier.refuse(Errors.REQUEST_TIMED_OUT, "the pause was over: shard=" + name);
+        }
+    }
+
+    private void addFirst(Pending.Command command) {
+        queuedRequests.incrementAndGet();
+        queuedBytes.addAndGet(command.sizeInBytes());
+        waiting.addFirst(command);
+        bytesWaiting += command.sizeInBytes();
+        hurriedWaiting++;
     }
 
     /// In front of everything that waits, so that one frame takes them all.
@@ -369,13 +423,7 @@ public final class ShardWriter implements Runnable {
             refuseNotHeld(closings);
             return;
         }
-        for (Pending.Command closing : closings.reversed()) {
-            queuedRequests.incrementAndGet();
-            queuedBytes.addAndGet(closing.sizeInBytes());
-            waiting.addFirst(closing);
-            bytesWaiting += closing.sizeInBytes();
-            hurriedWaiting++;
-        }
+        closings.reversed().forEach(this::addFirst);
     }
 
     private void refuseNotHeld(List<Pending.Command> closings) {
@@ -578,6 +626,7 @@ public final class ShardWriter implements Runnable {
         return leading != null
                 && !leading.goesAway()
                 && !waiting.isEmpty()
+                && !leading.isPaused(nanos)
                 && inFlight.size() < limits.framesInFlightMax()
                 && (inFlight.size() < limits.pipelinedFramesMax()
                         || hurriedWaiting > 0

@@ -56,14 +56,14 @@ public final class FlushRounds {
         Map<TopicPartition, FlushedPartition> flushed = new HashMap<>();
         while (true) {
             try {
-                round(flushed);
-                requireAll(wanted, flushed);
+                String noTick = round(flushed);
+ requireAll(wanted, flushed);
                 return new Flushed(
                         flushed.values().stream()
                                 .sorted(
                                         Comparator.comparing(FlushedPartition::topic)
                                                 .thenComparingInt(FlushedPartition::partition))
-                                .toList());
+                                .toList(), noTick);
             } catch (CommandFailure e) {
                 if (System.nanoTime() - endNs >= 0 || Thread.currentThread().isInterrupted()) {
                     throw e;
@@ -73,15 +73,20 @@ public final class FlushRounds {
         }
     }
 
-    private void round(Map<TopicPartition, FlushedPartition> flushed) throws CommandFailure {
+    /// @return why a broker could not have a tick taken; null when all could
+    private @Nullable String round(Map<TopicPartition, FlushedPartition> flushed) throws CommandFailure {
+        String noTick = null;
         for (Broker broker : brokers.now()) {
-            for (FlushedPartition partition : broker.flush().partitions()) {
+            Flushed answer = broker.flush();
+            noTick = answer.noTick() == null ? noTick : answer.noTick();
+            for (FlushedPartition partition : answer.partitions()) {
                 flushed.merge(
                         new TopicPartition(partition.topic(), partition.partition()),
                         partition,
                         (old, now) -> old.endOffset() > now.endOffset() ? old : now);
             }
         }
+ return noTick;
     }
 
     private static void requireAll(

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.varve.archiver;
+
+import java.util.OptionalLong;
+
+/// Keeps the collector from deleting what a restore to the newest tick needs.
+///
+/// Manifests and checkpoints doom objects by the shard's newest state, and a restore may go back to
+/// an older one. So doomed objects stay until a tick in the bucket covers all that the shard had
+/// accepted when the collector found them. Normally that is long before their grace period ends.
+///
+/// Owner: the collector's thread; [#tickEndsAt] is thread-safe.
+final class TickCover {
+    private final ShardSource source;
+    private final ShardShadow shadow;
+    private final Journaler journaler;
+    private final ArchivePolicies policies;
+    private volatile OptionalLong tickEnd = OptionalLong.empty();
+    private long markIndex;
+    private OptionalLong neededEnd = OptionalLong.empty();
+
+    TickCover(
+            ShardSource source, ShardShadow shadow, Journaler journaler, ArchivePolicies policies) {
+        this.source = source;
+        this.shadow = shadow;
+        this.journaler = journaler;
+        this.policies = policies;
+    }
+
+    /// A tick in the bucket names this end of the shard's journals.
+    void tickEndsAt(long endIndex) {
+        tickEnd = OptionalLong.of(endIndex);
+    }
+
+    /// Doomed objects were found just now.
+    void mark() {
+        markIndex = source.appliedEndIndex();
+        neededEnd = OptionalLong.empty();
+    }
+
+    /// Whether the objects that were found up to the last [#mark] may go.
+    boolean isCovered() {
+        if (source.shard().isMetadata() || !policies.restoresToTicks()) {
+            return true;
+        }
+        if (neededEnd.isEmpty() && journaler.shippedEndIndex() >= markIndex) {
+            neededEnd = OptionalLong.of(shadow.position().endIndex());
+        }
+        OptionalLong end = tickEnd;
+        return neededEnd.isPresent() && end.isPresent() && end.getAsLong() >= neededEnd.getAsLong();
+    }
+}
