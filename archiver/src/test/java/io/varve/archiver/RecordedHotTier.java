@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.archiver;
 
+import io.varve.archiver.ShardSource.CommandFailedException;
+import io.varve.archiver.ShardSource.HotPartition;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.ShardId;
 import io.varve.manifest.batch.BatchHeader;
@@ -143,6 +145,7 @@ final class RecordedHotTier {
                     ledgers.get(archived.partition())
                             .archived(archived.archivedEnd(), archived.manifest());
             case CommittedFrame.Control control -> apply(control);
+            case CommittedFrame.Barrier _ -> {}
         }
     }
 

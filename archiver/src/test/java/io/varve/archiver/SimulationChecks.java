@@ -144,7 +144,7 @@ final class SimulationChecks {
                     ledgers.get(data.partition()).append(batch.facts(), data.leaderEpoch(), timeMs);
                 }
             }
-            case CommittedFrame.Archived archived -> {
+            case CommittedFrame.Archived _, CommittedFrame.Barrier _ -> {
                 // where records are is not what is compared
             }
             case CommittedFrame.Control control -> {

@@ -4,15 +4,12 @@ package io.varve.recovery;
 import io.varve.manifest.pack.PackReader;
 import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.partition.ManifestStore;
-import io.varve.manifest.partition.PageRef;
 import io.varve.manifest.partition.PartitionManifest;
 import io.varve.manifest.partition.SegmentEntry;
-import io.varve.manifest.partition.SegmentRun;
 import io.varve.manifest.state.AbortedTxn;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.ParallelReads;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
@@ -31,7 +28,12 @@ final class AbortedTransactions {
                                 .thenComparingLong(AbortedTxn::producerId));
         if (plan.manifest().isPresent()) {
             PartitionManifest manifest = plan.manifest().get();
-            List<SegmentEntry> entries = entries(store, manifest, plan);
+            List<SegmentEntry> entries =
+                    ManifestStore.entriesIn(
+                            store,
+                            manifest,
+                            plan.logStart(),
+                            Math.max(plan.logStart(), plan.archivedEnd()));
             ParallelReads.map(entries, entry -> ending(store, manifest, plan, entry))
                     .forEach(aborted::addAll);
         }
@@ -41,21 +43,6 @@ final class AbortedTransactions {
             }
         }
         return List.copyOf(aborted);
-    }
-
-    private static List<SegmentEntry> entries(
-            ObjectStore store, PartitionManifest manifest, PartitionPlan plan)
-            throws ObjectStoreException {
-        long start = plan.logStart();
-        long end = Math.max(start, plan.archivedEnd());
-        List<SegmentEntry> entries = new ArrayList<>();
-        for (PageRef page : manifest.pagesIn(start, end)) {
-            SegmentRun rows =
-                    ManifestStore.readPage(store, manifest.topicName(), manifest.id(), page).rows();
-            entries.addAll(rows.entriesIn(start, end));
-        }
-        entries.addAll(manifest.inline().entriesIn(start, end));
-        return entries;
     }
 
     /// Those whose marker is in the part of the object that counts.

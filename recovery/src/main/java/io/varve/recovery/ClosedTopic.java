@@ -164,8 +164,11 @@ final class ClosedTopic {
         PartitionLedger ledger =
                 fold(start(partition, topicRecord, manifest, parts), parts, leftOut);
         PartitionReader.Outcome outcome =
-                new PartitionReader(store, lineage.source())
-                        .read(ledger, Origin.DELETED, parts, leftOut);
+                new PartitionReader(
+                                store,
+                                lineage.source(),
+                                new SpareJournals(store, lineage.identity().clusterId(), List.of()))
+                        .read(ledger, Origin.DELETED, parts, leftOut, ManifestChoice.Reach.ALL);
         findings.addAll(outcome.findings());
         return outcome.plan();
     }

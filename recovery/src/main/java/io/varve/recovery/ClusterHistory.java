@@ -2,69 +2,116 @@
 package io.varve.recovery;
 
 import io.varve.manifest.PartitionId;
+import io.varve.manifest.key.BucketKeys;
+import io.varve.manifest.key.ObjectName;
 import io.varve.manifest.metadata.MetadataFold;
+import io.varve.manifest.state.PartitionLedger;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
-import io.varve.objectstore.ParallelReads;
-import io.varve.recovery.BucketSurvey.ShardSurvey;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// All shards of a generation, as the bucket tells them. Owner: the planner's thread.
 ///
-/// @param metadata of the metadata shard; empty when nothing of it can be read
-record ClusterHistory(List<ShardHistory> shards, MetadataFold metadata) {
-    /// Each reads many journals at once.
-    private static final int SHARDS_AT_ONCE = 2;
-
-    private record Read(ShardHistory shard, List<Finding> findings) {}
-
-    /// @param findings told what is wrong with the shards
-    /// @param whole see [ShardReader]
-    static ClusterHistory read(
-            ObjectStore store,
-            Lineage lineage,
-            List<ShardSurvey> surveys,
-            List<Finding> findings,
-            boolean whole)
-            throws ObjectStoreException {
-        String clusterId = lineage.identity().clusterId();
-        List<ShardHistory> shards = new ArrayList<>();
-        for (Read read :
-                ParallelReads.map(
-                        SHARDS_AT_ONCE,
-                        surveys,
-                        survey -> {
-                            List<Finding> own = new ArrayList<>();
-                            return new Read(
-                                    new ShardReader(store, clusterId, survey, own, whole).read(),
-                                    own);
-                        })) {
-            shards.add(read.shard());
-            findings.addAll(read.findings());
-        }
-        MetadataFold metadata =
-                shards.stream()
-                        .map(ShardHistory::metadata)
-                        .filter(Objects::nonNull)
-                        .findFirst()
-                        .orElseGet(MetadataFold::empty);
-        return new ClusterHistory(shards, metadata);
-    }
-
+/// @param metadata the newest of the metadata shard; empty when nothing of it can be read
+/// @param tick at which the shards were read; null when each ends where its journals end
+record ClusterHistory(
+        BucketSurvey survey,
+        List<ShardHistory> shards,
+        MetadataFold metadata,
+        @Nullable StoredTick tick) {
     /// The topics that the shards and the metadata give together.
     ///
     /// @param findings told what does not fit
-    TopicAssembly assemble(ObjectStore store, Lineage lineage, List<Finding> findings)
-            throws ObjectStoreException {
-        Set<PartitionId> gone = new HashSet<>();
-        shards.forEach(shard -> shard.gone().forEach(left -> gone.add(left.id())));
-        TopicAssembly assembly =
-                new TopicAssembly(store, lineage, metadata.image(), gone, findings);
-        assembly.assemble(shards);
+    TopicAssembly assemble(ObjectStore store, List<Finding> findings) throws ObjectStoreException {
+        TopicAssembly assembly = new TopicAssembly(store, this, findings);
+        assembly.assemble();
         return assembly;
+    }
+
+    /// The shard whose state of each partition counts.
+    ///
+    /// A partition that was moving may be in several: the one that it left knows it only up to
+    /// there, and one that it never came to only up to where that was given up. When both know as
+    /// much, the new one counts. A move after the tick is followed only for more plain records.
+    Map<PartitionId, ShardHistory> carriers() {
+        Map<PartitionId, List<Place>> places = new HashMap<>();
+        for (ShardHistory shard : shards) {
+            shard.ledgers()
+                    .forEach((id, ledger) ->
+                            places.computeIfAbsent(id, _ -> new ArrayList<>())
+                                    .add(new Place(shard, ledger)));
+        }
+        Map<PartitionId, ShardHistory> carriers = new HashMap<>();
+        places.forEach((id, all) ->
+                all.stream()
+                        .sorted(Comparator.comparingInt(place -> place.ledger().baseEpoch()))
+                        .reduce((from, to) -> follows(from, to) ? to : from)
+                        .ifPresent(place -> carriers.put(id, place.shard())));
+        return carriers;
+    }
+
+    private record Place(ShardHistory shard, PartitionLedger ledger) {}
+
+    private boolean follows(Place from, Place to) {
+        long more = to.ledger().highWatermark() - from.ledger().highWatermark();
+        if (tick == null || tick.tick().endOf(to.shard().shard()).isPresent()) {
+            return more >= 0;
+        }
+        return more > 0
+                && !from.shard().stopped().containsKey(from.ledger().id())
+                && AfterTick.isPlain(to.ledger().topicName(), to.ledger().producers());
+    }
+
+    /// Orders journals so that each partition's records ascend. Those that the generation began
+    /// with stay first; a partition moves only to a shard of a higher incarnation.
+    Comparator<String> journalOrder() {
+        int generation = survey.lineage().source();
+        Function<String, Optional<ObjectName.Journal>> own =
+                key ->
+                        BucketKeys.parse(key) instanceof ObjectName.Journal name
+                                        && name.shard().generation() == generation
+                                ? Optional.of(name)
+                                : Optional.empty();
+        return Comparator.comparing(
+                key -> own.apply(key).orElse(null),
+                Comparator.nullsFirst(
+                        Comparator.comparingInt(
+                                        (ObjectName.Journal name) -> name.shard().incarnation())
+                                .thenComparing(ObjectName.Journal::shard)
+                                .thenComparingLong(ObjectName.Journal::firstIndex)));
+    }
+
+    /// Everything that the cluster acknowledged before this time comes back; empty when nothing
+    /// says. Without a tick, an idle shard cannot be told from one that had stopped writing
+    /// journals.
+    Optional<Instant> restoredUntil() {
+        if (tick != null) {
+            return Optional.of(tick.time());
+        }
+        List<ShardHistory> data =
+                shards.stream()
+                        .filter(shard -> !shard.shard().isMetadata() && !shard.ledgers().isEmpty())
+                        .toList();
+        return (data.isEmpty() ? shards : data)
+                .stream()
+                        .flatMap(shard -> shard.completeUntil().stream())
+                        .min(Comparator.naturalOrder());
+    }
+
+    /// Everything that a shard acknowledged before this time comes back; empty when nothing says.
+    Optional<Instant> restoredUntil(ShardHistory shard) {
+        Optional<Instant> journaled =
+                shard.stopped().isEmpty() ? shard.completeUntil() : Optional.empty();
+        return Stream.concat(journaled.stream(), Stream.ofNullable(tick).map(StoredTick::time))
+                .max(Comparator.naturalOrder());
     }
 }

@@ -71,6 +71,12 @@ public record Finding(
                 "run `varve bucket repair`, or restore the object from an old version or a backup; otherwise accept the loss with --accept-loss"),
         TWO_GENERATIONS(
                 "make sure that no broker of the old cluster can reach the bucket; what it wrote after the end is ignored"),
+        AFTER_TICK(
+                "nothing to do: producers and groups repeat this work. If the tick is too old, --ignore-ticks restores these records too, and may tear transactions"),
+        INCOMPLETE_TICK(
+                "if this is a copy, copy the bucket again, or restore the missing objects from old versions or a backup"),
+        UNKNOWN_TOPIC(
+                "if this is a copy, copy shards/ again; the leftovers of an interrupted topic restore do no harm"),
         UNFINISHED_GENERATION("run the restore again: it continues where it stopped"),
         ORPHAN("nothing to do: the leader of the partition's shard deletes it within days"),
         DOOMED_OVERDUE("nothing is lost; the brokers' logs say why they do not delete it"),

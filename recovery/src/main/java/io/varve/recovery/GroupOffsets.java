@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.Deserializer;
@@ -42,10 +43,20 @@ final class GroupOffsets {
         }
     }
 
-    /// The restored end of a partition by topic name; empty when there will be no such partition.
+    /// @param topicId zero where the coordinator did not know it
+    private record Commit(long offset, Uuid topicId) {
+        /// An offset of a deleted topic says nothing about its successor of the same name.
+        long restoredIn(PartitionPlan partition) {
+            boolean same =
+                    topicId.equals(Uuid.ZERO_UUID) || topicId.equals(partition.id().topicId());
+            return Math.min(offset, same ? partition.endOffset() : partition.logStart());
+        }
+    }
+
+    /// A restored partition by topic name; empty when there will be no such partition.
     @FunctionalInterface
-    interface Ends {
-        Optional<Long> of(String topicName, int partition);
+    interface Partitions {
+        Optional<PartitionPlan> of(String topicName, int partition);
     }
 
     /// Takes the batches of one partition of the topic, in order. Each group is in one of them.
@@ -63,7 +74,7 @@ final class GroupOffsets {
     /// Owner: one thread at a time.
     private static final class OfPartition {
         private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
-        private final TreeMap<String, TreeMap<Place, Long>> committed = new TreeMap<>();
+        private final TreeMap<String, TreeMap<Place, Commit>> committed = new TreeMap<>();
         private final TreeSet<String> groups = new TreeSet<>();
         private final Map<Long, List<CoordinatorRecord>> pending = new HashMap<>();
         private final PartitionPlan plan;
@@ -135,13 +146,14 @@ final class GroupOffsets {
         private void apply(CoordinatorRecord record) {
             switch (record.key()) {
                 case OffsetCommitKey key -> {
-                    TreeMap<Place, Long> own =
+                    TreeMap<Place, Commit> own =
                             committed.computeIfAbsent(key.group(), group -> new TreeMap<>());
                     Place place = new Place(key.topic(), key.partition());
                     if (record.value() == null) {
                         own.remove(place);
                     } else {
-                        own.put(place, ((OffsetCommitValue) record.value().message()).offset());
+                        OffsetCommitValue value = (OffsetCommitValue) record.value().message();
+                        own.put(place, new Commit(value.offset(), value.topicId()));
                     }
                 }
                 case GroupMetadataKey key -> exists(key.group(), record.value() != null);
@@ -163,8 +175,8 @@ final class GroupOffsets {
 
     /// Groups that exist or have offsets, each offset at most at the end of its partition. Offsets
     /// of partitions that will not exist are left out.
-    List<GroupPlan> plans(Ends ends) {
-        TreeMap<String, TreeMap<Place, Long>> committed = new TreeMap<>();
+    List<GroupPlan> plans(Partitions restored) {
+        TreeMap<String, TreeMap<Place, Commit>> committed = new TreeMap<>();
         TreeSet<String> all = new TreeSet<>();
         for (OfPartition partition : partitions) {
             partition.end();
@@ -181,15 +193,15 @@ final class GroupOffsets {
             List<GroupPlan.CommittedOffset> offsets = new ArrayList<>();
             committed
                     .getOrDefault(group, new TreeMap<>())
-                    .forEach((place, offset) ->
-                            ends.of(place.topicName(), place.partition())
-                                    .ifPresent(end ->
+                    .forEach((place, commit) ->
+                            restored.of(place.topicName(), place.partition())
+                                    .ifPresent(partition ->
                                             offsets.add(
                                                     new GroupPlan.CommittedOffset(
                                                             place.topicName(),
                                                             place.partition(),
-                                                            Math.min(offset, end),
-                                                            offset))));
+                                                            commit.restoredIn(partition),
+                                                            commit.offset()))));
             plans.add(new GroupPlan(group, offsets));
         }
         return plans;

@@ -3,7 +3,6 @@ package io.varve.recovery;
 
 import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.key.BucketKeys;
-import io.varve.manifest.key.ObjectName;
 import io.varve.manifest.partition.Gap;
 import io.varve.manifest.partition.ManifestStore;
 import io.varve.manifest.partition.PageRef;
@@ -17,11 +16,11 @@ import io.varve.manifest.state.PartitionState;
 import io.varve.manifest.state.PartitionState.ManifestRef;
 import io.varve.manifest.state.ProducerState;
 import io.varve.manifest.whole.WholeObjects;
-import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.recovery.Finding.Kind;
 import io.varve.recovery.Finding.Severity;
+import io.varve.recovery.ManifestChoice.Reach;
 import io.varve.recovery.PartitionPlan.Origin;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,38 +35,33 @@ import java.util.TreeSet;
 final class PartitionReader {
     private final ObjectStore store;
     private final int sourceGeneration;
+    private final SpareJournals spare;
 
-    PartitionReader(ObjectStore store, int sourceGeneration) {
+    PartitionReader(ObjectStore store, int sourceGeneration, SpareJournals spare) {
         this.store = store;
         this.sourceGeneration = sourceGeneration;
+        this.spare = spare;
     }
 
     /// A partition and what is wrong with it.
     record Outcome(PartitionPlan plan, List<Finding> findings) {}
 
-    /// @param sections of this partition, in the order in which they were written
+    /// @param named sections of this partition, in the order in which they were written
     /// @param leftOut offsets that earlier restores left unused
     Outcome read(
-            PartitionLedger ledger, Origin origin, List<JournalPart> sections, List<Gap> leftOut)
+            PartitionLedger ledger,
+            Origin origin,
+            List<JournalPart> named,
+            List<Gap> leftOut,
+            Reach reach)
             throws ObjectStoreException {
-        List<Finding> findings = new ArrayList<>();
-        PartitionState known = ledger.snapshot();
-        Optional<PartitionManifest> manifest = manifest(known, sections, leftOut, findings);
-        boolean nothingArchived =
-                manifest.isEmpty()
-                        && known.manifest().exists()
-                        && known.archivedEnd() > known.logStart()
-                        && store.list(
-                                        BucketKeys.segmentPrefix(known.topicName(), known.id()),
-                                        "",
-                                        1)
-                                .isEmpty();
-        PartitionState state =
-                state(
-                        nothingArchived ? withoutArchive(known) : known,
-                        manifest,
-                        sections,
-                        findings);
+        ManifestChoice.Chosen chosen =
+                new ManifestChoice(store, spare, ledger, named, leftOut, reach)
+                        .choose(sourceGeneration);
+        List<Finding> findings = new ArrayList<>(chosen.findings());
+        Optional<PartitionManifest> manifest = chosen.manifest();
+        List<JournalPart> sections = chosen.sections();
+        PartitionState state = state(chosen.known(), manifest, sections, reach, findings);
         List<JournalPart> needed =
                 sections.stream()
                         .filter(part ->
@@ -83,111 +77,11 @@ final class PartitionReader {
         return new Outcome(plan, findings);
     }
 
-    /// Neither manifest nor segments are left: what journals hold is all.
-    private static PartitionState withoutArchive(PartitionState known) {
-        return known.withManifest(ManifestRef.NONE);
-    }
-
-    /// The newest version of this generation; if it wrote none, exactly the older one that its
-    /// first checkpoint named (what an old broker adds behind a cut does not count).
-    private Optional<PartitionManifest> manifest(
-            PartitionState known,
-            List<JournalPart> sections,
-            List<Gap> leftOut,
-            List<Finding> findings)
-            throws ObjectStoreException {
-        List<Finding> damaged = new ArrayList<>();
-        for (ManifestRef ref : candidates(known).descendingSet()) {
-            String key =
-                    BucketKeys.manifest(
-                            known.topicName(), known.id(), ref.generation(), ref.version());
-            try {
-                PartitionManifest manifest =
-                        ManifestStore.read(store, known.topicName(), known.id(), ref);
-                if (!damaged.isEmpty() && !covers(manifest, known, sections, leftOut)) {
-                    break;
-                }
-                damaged.forEach(finding -> findings.add(harmless(finding, ref)));
-                return Optional.of(manifest);
-            } catch (ObjectStoreException.NotFound e) {
-                damaged.add(
-                        bad(known, Kind.MISSING_OBJECT, Severity.LOST, key, "manifest is missing"));
-            } catch (CorruptObjectException e) {
-                damaged.add(
-                        bad(
-                                known,
-                                Kind.UNREADABLE_MANIFEST,
-                                Severity.CORRUPT,
-                                key,
-                                "manifest cannot be read: " + e.getMessage()));
-            }
-        }
-        findings.addAll(damaged);
-        return Optional.empty();
-    }
-
-    /// An older version and the journals hold all of it: the damage costs nothing.
-    private static Finding harmless(Finding finding, ManifestRef used) {
-        return new Finding(
-                finding.kind(),
-                Severity.WARNING,
-                finding.key(),
-                finding.topic(),
-                finding.partition(),
-                finding.baseOffset(),
-                finding.endOffset(),
-                finding.message() + "; an older version and the journals give the same: " + used);
-    }
-
-    private static boolean covers(
-            PartitionManifest manifest,
-            PartitionState known,
-            List<JournalPart> sections,
-            List<Gap> leftOut) {
-        long position = Math.max(manifest.archivedEnd(), known.logStart());
-        for (JournalPart part : sections) {
-            position = PartitionPlan.skip(leftOut, position);
-            if (part.section().baseOffset() <= position) {
-                position = Math.max(position, part.section().endOffset());
-            }
-        }
-        return PartitionPlan.skip(leftOut, position) >= known.highWatermark();
-    }
-
-    private TreeSet<ManifestRef> candidates(PartitionState known) throws ObjectStoreException {
-        TreeSet<ManifestRef> refs =
-                new TreeSet<>(
-                        Comparator.comparingInt(ManifestRef::generation)
-                                .thenComparingLong(ManifestRef::version));
-        String prefix = BucketKeys.manifestPrefix(known.topicName(), known.id(), sourceGeneration);
-        for (ObjectInfo object : WholeObjects.list(store, prefix)) {
-            if (BucketKeys.parse(object.key()) instanceof ObjectName.Manifest name) {
-                refs.add(new ManifestRef(name.generation(), name.version()));
-            }
-        }
-        if (known.manifest().exists()) {
-            refs.add(known.manifest());
-        }
-        return refs;
-    }
-
-    private static Finding bad(
-            PartitionState state, Kind kind, Severity severity, String key, String fact) {
-        return Finding.of(
-                kind,
-                severity,
-                key,
-                state.topicName(),
-                state.id(),
-                state.logStart(),
-                state.archivedEnd(),
-                fact + ": key=" + key);
-    }
-
     private PartitionState state(
             PartitionState known,
             Optional<PartitionManifest> manifest,
             List<JournalPart> sections,
+            Reach reach,
             List<Finding> findings) {
         long logStart = known.logStart();
         long end = known.highWatermark();
@@ -200,13 +94,13 @@ final class PartitionReader {
                 findings.add(
                         Finding.of(
                                 Kind.JOURNAL_HOLE,
-                                Severity.LOST,
+                                reach == Reach.ALL ? Severity.LOST : Severity.WARNING,
                                 BucketKeys.partitionPrefix(known.topicName(), known.id()),
                                 known.topicName(),
                                 known.id(),
-                                end,
                                 found.archivedEnd(),
-                                "segments reach further than the journals: the newest journal is missing, and what only it held is lost: archivedEnd="
+                                found.archivedEnd(),
+                                "segments reach further than the journals: their records come back, but the newest journals are missing, and what only they held is lost: archivedEnd="
                                         + found.archivedEnd()
                                         + ", journaledEnd="
                                         + end));

@@ -3,6 +3,8 @@ package io.varve.recovery;
 
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.generation.Cut.LoweredOffset;
+import io.varve.manifest.metadata.Tick;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +23,10 @@ import java.util.Optional;
 /// @param deleted partitions of topics that were deleted, which shards still know: the new cluster
 ///   closes them
 /// @param findings everything that is not as it should be
-/// @param restoredUntil the store's time of the newest journal: what came later is lost
+/// @param tick at which the cluster is restored; empty when each shard ends where its journals end
+/// @param restoredUntil everything that was acknowledged before this time comes back, apart from
+///   what the findings name
+/// @param plannedAt the store's time, rounded up
 /// @param lastSignOfLife the store's time of the last sign of life of a broker of `source`
 /// @param cost what planning cost, and what a run will
 public record RecoveryPlan(
@@ -37,9 +42,14 @@ public record RecoveryPlan(
         List<PartitionPlan> deleted,
         List<GroupPlan> groups,
         List<Finding> findings,
+        Optional<Tick> tick,
         Optional<Instant> restoredUntil,
+        Instant plannedAt,
         Optional<Instant> lastSignOfLife,
         Cost cost) {
+
+    /// A broker gives a sign of life at its first check, one every 10 s, after 30 s have passed.
+    private static final Duration SIGN_OF_LIFE_GAP_MAX = Duration.ofSeconds(45);
 
     /// Requests and bytes.
     ///
@@ -53,6 +63,18 @@ public record RecoveryPlan(
         deleted = List.copyOf(deleted);
         groups = List.copyOf(groups);
         findings = List.copyOf(findings);
+    }
+
+    /// The latest time at which a broker can have acknowledged anything, if the brokers could reach
+    /// the bucket for as long as they ran.
+    ///
+    /// @param runsOn how long a broker that is still alive goes on after this plan
+    Instant stoppedBy(Duration runsOn) {
+        Instant alive = plannedAt.plus(runsOn);
+        return lastSignOfLife
+                .map(sign -> sign.plus(SIGN_OF_LIFE_GAP_MAX))
+                .filter(alive::isAfter)
+                .orElse(alive);
     }
 
     /// Findings that say that something is not restored as it was.

@@ -2,40 +2,28 @@
 package io.varve.recovery;
 
 import io.varve.manifest.CorruptObjectException;
+import io.varve.manifest.PartitionId;
 import io.varve.manifest.ShardId;
 import io.varve.manifest.VersionTooNewException;
-import io.varve.manifest.checkpoint.ShardCheckpoint;
+import io.varve.manifest.checkpoint.JournalRef;
 import io.varve.manifest.generation.ClusterFiles;
 import io.varve.manifest.generation.Cut;
 import io.varve.manifest.key.BucketKeys;
-import io.varve.manifest.metadata.DrainedBrokers;
-import io.varve.manifest.metadata.MetadataFold;
-import io.varve.manifest.metadata.MetadataRecords;
-import io.varve.manifest.metadata.PartitionMove;
-import io.varve.manifest.metadata.ShardDirectories;
-import io.varve.manifest.metadata.ShardTable;
 import io.varve.objectstore.CountingObjectStore;
 import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.recovery.Finding.Kind;
 import io.varve.recovery.Finding.Severity;
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.TreeMap;
 import java.util.function.Function;
-import org.apache.kafka.common.metadata.ConfigRecord;
-import org.apache.kafka.common.metadata.PartitionRecord;
-import org.apache.kafka.common.metadata.RegisterBrokerRecord;
-import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.image.TopicImage;
-import org.apache.kafka.metadata.PartitionRegistration;
-import org.apache.kafka.server.common.ApiMessageAndVersion;
+import java.util.stream.Stream;
 
 /// Makes the plan of a restore from the bucket alone. Writes nothing. For a running cluster, it
 /// says what a restore would bring now. Stateless.
@@ -63,15 +51,23 @@ public final class RecoveryPlanner {
     /// @param offsetGap so many offsets behind each restored end stay unused
     public static RecoveryPlan plan(ObjectStore store, long offsetGap)
             throws ObjectStoreException, RecoveryException {
+        return plan(store, offsetGap, false);
+    }
+
+    /// @param ignoreTicks each shard ends where its journals end, which may tear transactions
+    public static RecoveryPlan plan(ObjectStore store, long offsetGap, boolean ignoreTicks)
+            throws ObjectStoreException, RecoveryException {
         CountingObjectStore counting = new CountingObjectStore(store); // closed by its owner
-        return naming(() -> new Planning(counting, BucketSurvey.read(counting), offsetGap).plan());
+        return naming(() ->
+                new Planning(counting, BucketSurvey.read(counting), offsetGap).plan(ignoreTicks));
     }
 
     /// @param survey the names that are in the bucket
-    static RecoveryPlan plan(ObjectStore store, BucketSurvey survey, long offsetGap)
+    static RecoveryPlan plan(ObjectStore store, BucketSurvey survey, RecoveryOptions options)
             throws ObjectStoreException, RecoveryException {
         CountingObjectStore counting = new CountingObjectStore(store);
-        return naming(() -> new Planning(counting, survey, offsetGap).plan());
+        return naming(() ->
+                new Planning(counting, survey, options.offsetGap()).plan(options.ignoreTicks()));
     }
 
     private interface Work<T> {
@@ -91,12 +87,25 @@ public final class RecoveryPlanner {
     static RecoveryPlan planOf(ObjectStore store, Cut cut)
             throws ObjectStoreException, RecoveryException {
         CountingObjectStore counting = new CountingObjectStore(store);
-        return naming(() ->
-                new Planning(
-                                counting,
-                                BucketSurvey.read(counting, Lineage.before(counting, cut)),
-                                0)
-                        .plan());
+        return naming(() -> {
+            BucketSurvey survey = BucketSurvey.read(counting, Lineage.before(counting, cut));
+            RecoveryPlan atTick = new Planning(counting, survey, 0).plan(false);
+            // The cut does not say whether the run ignored ticks, but its ends show it.
+            return atTick.tick().isEmpty() || endsAsIn(atTick, cut)
+                    ? atTick
+                    : new Planning(counting, survey, 0).plan(true);
+        });
+    }
+
+    private static boolean endsAsIn(RecoveryPlan plan, Cut cut) {
+        Map<PartitionId, Long> ends = new HashMap<>();
+        plan.shards()
+                .forEach(shard ->
+                        shard.openings()
+                                .forEach(opening ->
+                                        ends.put(opening.restored().id(), opening.markersEnd())));
+        return cut.partitions().stream()
+                .allMatch(row -> ends.getOrDefault(row.id(), row.endOffset()) == row.endOffset());
     }
 
     /// One plan in the making.
@@ -117,12 +126,15 @@ public final class RecoveryPlanner {
             this.findings = new ArrayList<>(survey.findings());
         }
 
-        RecoveryPlan plan() throws ObjectStoreException, RecoveryException {
+        RecoveryPlan plan(boolean ignoreTicks) throws ObjectStoreException, RecoveryException {
             ClusterHistory history =
-                    ClusterHistory.read(store, lineage, survey.shards(), findings, false);
+                    new TickChoice(store, survey, false).read(ignoreTicks, findings);
             checkMetadata(history.shards());
-            TopicAssembly assembly = history.assemble(store, lineage, findings);
-            return plan(history.shards(), history.metadata(), assembly);
+            TopicAssembly assembly = history.assemble(store, findings);
+            if (findings.stream().noneMatch(finding -> finding.kind() == Kind.MISSING_CHECKPOINT)) {
+                findings.addAll(UnknownTopics.find(store, assembly.knownFolders()));
+            }
+            return plan(history, assembly);
         }
 
         private void checkMetadata(List<ShardHistory> histories) throws ObjectStoreException {
@@ -160,9 +172,9 @@ public final class RecoveryPlanner {
             }
         }
 
-        private RecoveryPlan plan(
-                List<ShardHistory> histories, MetadataFold metadata, TopicAssembly assembly)
+        private RecoveryPlan plan(ClusterHistory history, TopicAssembly assembly)
                 throws ObjectStoreException, RecoveryException {
+            List<ShardHistory> histories = history.shards();
             int firstEpoch = firstEpoch(histories, assembly);
             List<TopicPlan> topics =
                     assembly.topics().stream().map(topic -> withEpoch(topic, firstEpoch)).toList();
@@ -172,14 +184,18 @@ public final class RecoveryPlanner {
                     assembly.deleted().stream()
                             .map(plan -> plan.withBaseEpoch(firstEpoch))
                             .toList();
-            decisions = decisions(histories, topics);
-            findings.addAll(
-                    TornTransactions.find(store, lineage.source(), histories, topics, decisions));
-            List<GroupPlan> groups = groups(histories, topics);
+            decisions = decisions(history, topics);
+            if (history.tick() == null) {
+                findings.addAll(
+                        TornTransactions.find(
+                                store, lineage.source(), histories, topics, decisions));
+            }
+            List<GroupPlan> groups = groups(history, topics);
             List<PartitionPlan> data = new ArrayList<>(deleted);
             topics.forEach(topic -> data.addAll(topic.partitions()));
             List<ShardPlan> shards =
-                    shards(histories, metadata, assembly, topics, metadataPlan, data, firstEpoch);
+                    new FirstShards(history, assembly, decisions, offsetGap)
+                            .plan(topics, metadataPlan, data, firstEpoch);
             return new RecoveryPlan(
                     lineage.identity().clusterId(),
                     lineage.source(),
@@ -193,17 +209,19 @@ public final class RecoveryPlanner {
                     deleted,
                     groups,
                     findings,
-                    histories.stream()
-                            .map(ShardHistory::lastJournal)
-                            .flatMap(Optional::stream)
-                            .max(Comparator.naturalOrder()),
+                    Optional.ofNullable(history.tick()).map(StoredTick::tick),
+                    history.restoredUntil(),
+                    store.serverTime().plusSeconds(1), // some stores count whole seconds
                     lastSignOfLife(),
-                    cost(shards.size()));
+                    cost(shards));
         }
 
-        private RecoveryPlan.Cost cost(int shards) {
+        private RecoveryPlan.Cost cost(List<ShardPlan> shards) {
+            long copies =
+                    shards.stream().mapToLong(shard -> shard.journals().copied().size()).sum();
             var counts = store.counts();
-            return new RecoveryPlan.Cost(counts.requests(), counts.bytesIn(), 2L * shards + 2);
+            return new RecoveryPlan.Cost(
+                    counts.requests(), counts.bytesIn(), 2L * shards.size() + copies + 2);
         }
 
         private Optional<Instant> lastSignOfLife() throws ObjectStoreException {
@@ -244,28 +262,28 @@ public final class RecoveryPlanner {
                             .toList());
         }
 
-        private TransactionDecisions decisions(List<ShardHistory> histories, List<TopicPlan> topics)
+        private TransactionDecisions decisions(ClusterHistory history, List<TopicPlan> topics)
                 throws ObjectStoreException {
             TransactionDecisions made =
                     TransactionDecisions.about(
                             topics.stream().flatMap(topic -> topic.partitions().stream()).toList(),
-                            false);
+                            history.tick() != null);
             if (!made.isEmpty()) {
                 readTopic(
-                        histories,
+                        history,
                         topics,
                         TransactionDecisions.TOPIC,
                         "decisions about transactions",
-                        partition -> made.sink(partition, histories));
+                        partition -> made.sink(partition, history.shards()));
             }
             return made;
         }
 
-        private List<GroupPlan> groups(List<ShardHistory> histories, List<TopicPlan> topics)
+        private List<GroupPlan> groups(ClusterHistory history, List<TopicPlan> topics)
                 throws ObjectStoreException {
             GroupOffsets offsets = new GroupOffsets();
             readTopic(
-                    histories,
+                    history,
                     topics,
                     GroupOffsets.TOPIC,
                     "group offsets",
@@ -275,13 +293,12 @@ public final class RecoveryPlanner {
                             .filter(topic -> topic.name().equals(name))
                             .flatMap(topic -> topic.partitions().stream())
                             .filter(plan -> plan.id().partition() == partition)
-                            .map(PartitionPlan::endOffset)
                             .findFirst());
         }
 
         /// Reads a topic's partitions side by side. What is wrong with one is a finding.
         private void readTopic(
-                List<ShardHistory> histories,
+                ClusterHistory history,
                 List<TopicPlan> topics,
                 String name,
                 String what,
@@ -294,9 +311,17 @@ public final class RecoveryPlanner {
                     .forEach(partition ->
                             content.add(partition.withoutLost(), sinkOf.apply(partition)));
             List<String> journals =
-                    histories.stream()
-                            .flatMap(history -> history.journals().stream())
-                            .map(journal -> journal.ref().key())
+                    Stream.concat(
+                                    history.shards().stream()
+                                            .flatMap(shard -> shard.refs().stream())
+                                            .map(JournalRef::key),
+                                    topics.stream()
+                                            .filter(topic -> topic.name().equals(name))
+                                            .flatMap(topic -> topic.partitions().stream())
+                                            .flatMap(partition -> partition.journalParts().stream())
+                                            .map(JournalPart::key))
+                            .distinct()
+                            .sorted(history.journalOrder())
                             .toList();
             content.read(journals)
                     .forEach((partition, failure) ->
@@ -319,126 +344,6 @@ public final class RecoveryPlanner {
                             + partition.id().partition()
                             + ", "
                             + failure.getMessage());
-        }
-
-        private List<ShardPlan> shards(
-                List<ShardHistory> histories,
-                MetadataFold metadata,
-                TopicAssembly assembly,
-                List<TopicPlan> topics,
-                Optional<PartitionPlan> metadataPlan,
-                List<PartitionPlan> data,
-                int firstEpoch) {
-            TreeMap<Integer, ShardHistory> known = new TreeMap<>();
-            histories.forEach(history -> known.put(history.shard().shard(), history));
-            int highest =
-                    Math.max(
-                            highestNamed(metadata.image()),
-                            known.isEmpty() ? 1 : Math.max(1, known.lastKey()));
-            List<ShardPlan> plans = new ArrayList<>();
-            for (int number = 0; number <= highest; number++) {
-                int shard = number;
-                List<PartitionPlan> own = new ArrayList<>();
-                List<byte[]> records = List.of();
-                if (number == ShardId.METADATA_SHARD) {
-                    metadataPlan.ifPresent(own::add);
-                    records = metadataRecords(metadata, assembly, topics, firstEpoch);
-                }
-                data.stream()
-                        .filter(plan -> assembly.shardOf(plan.id()) == shard)
-                        .forEach(own::add);
-                own.sort(Comparator.comparing(PartitionPlan::id));
-                plans.add(shard(number, Optional.ofNullable(known.get(number)), own, records));
-            }
-            return plans;
-        }
-
-        private static List<byte[]> metadataRecords(
-                MetadataFold metadata,
-                TopicAssembly assembly,
-                List<TopicPlan> topics,
-                int firstEpoch) {
-            List<byte[]> records = new ArrayList<>();
-            metadata.records().stream()
-                    .filter(record -> !ofOldCluster(record))
-                    .forEach(records::add);
-            records.addAll(
-                    AdoptedTopics.records(
-                            metadata.image().topics(),
-                            topics.stream().filter(TopicPlan::adopted).toList(),
-                            partition -> assembly.shardOf(partition.id())));
-            return records.stream().map(record -> withBaseEpoch(record, firstEpoch)).toList();
-        }
-
-        /// Brokers that do not carry a partition know its leader epoch from there.
-        private static byte[] withBaseEpoch(byte[] record, int firstEpoch) {
-            ApiMessageAndVersion known = MetadataRecords.deserialize(ByteBuffer.wrap(record));
-            return known.message() instanceof PartitionRecord partition
-                    ? MetadataRecords.serialize(
-                            new ApiMessageAndVersion(
-                                    partition.duplicate().setLeaderEpoch(firstEpoch),
-                                    known.version()))
-                    : record;
-        }
-
-        /// Brokers, and shards with who carries them, are of a generation: the new one has its own.
-        private static boolean ofOldCluster(byte[] record) {
-            return switch (MetadataRecords.deserialize(ByteBuffer.wrap(record)).message()) {
-                case RegisterBrokerRecord _ -> true;
-                case ConfigRecord config ->
-                        ShardTable.isRow(config)
-                                || DrainedBrokers.isRecord(config)
-                                || PartitionMove.isRecord(config);
-                default -> false;
-            };
-        }
-
-        private static int highestNamed(MetadataImage image) {
-            int highest = 1;
-            for (TopicImage topic : image.topics().topicsById().values()) {
-                for (PartitionRegistration partition : topic.partitions().values()) {
-                    for (var directory : partition.directories) {
-                        highest = Math.max(highest, ShardDirectories.shardOf(directory).orElse(1));
-                    }
-                }
-            }
-            return highest;
-        }
-
-        private ShardPlan shard(
-                int number,
-                Optional<ShardHistory> history,
-                List<PartitionPlan> partitions,
-                List<byte[]> records) {
-            List<RestoredOpening> openings =
-                    partitions.stream()
-                            .map(plan -> RestoredOpening.of(plan, offsetGap, decisions))
-                            .toList();
-            ShardId from =
-                    history.map(ShardHistory::shard)
-                            .orElseGet(() -> new ShardId(lineage.source(), number, 0));
-            ShardCheckpoint first =
-                    new ShardCheckpoint(
-                            lineage.identity().clusterId(),
-                            new ShardId(lineage.target(), number, 0),
-                            0,
-                            0,
-                            history.map(ShardHistory::lastFrameTimeMs).orElse(0L),
-                            openings.stream().map(RestoredOpening::opened).toList(),
-                            history.map(ShardHistory::gone).orElse(List.of()),
-                            history.map(ShardHistory::refs).orElse(List.of()),
-                            history.map(ShardHistory::doomed).orElse(List.of()),
-                            records);
-            return new ShardPlan(
-                    from,
-                    history.map(ShardHistory::checkpointIndex).orElse(OptionalLong.empty()),
-                    history.map(ShardHistory::endIndex).orElse(0L),
-                    history.map(ShardHistory::closeIndex).orElse(0L),
-                    history.map(ShardHistory::closed).orElse(false),
-                    history.map(ShardHistory::closable).orElse(true),
-                    history.flatMap(ShardHistory::lastJournal),
-                    openings,
-                    first);
         }
     }
 }

@@ -11,9 +11,8 @@ import java.util.Optional;
 ///
 /// @param generation the new one
 /// @param restoredFrom the older one
-/// @param restoredUntil the store's time of the newest journal
-/// @param rpo at most so much is lost: from the newest journal to the last sign of life; empty when
-///   no broker gave one. An idle cluster writes no journals, so it may be far too high
+/// @param restoredUntil everything that was acknowledged before this time is there
+/// @param rpo at most so much is lost; far too high for a cluster that was idle
 /// @param topics what is there now
 /// @param lost what is not as it was, by name
 /// @param lowered group offsets that lay behind a restored end
@@ -22,11 +21,14 @@ public record RecoveryReport(
         int generation,
         int restoredFrom,
         Optional<Instant> restoredUntil,
-        Optional<Duration> rpo,
+        Optional<LossBound> rpo,
         List<TopicPlan> topics,
         List<Finding> lost,
         List<LoweredOffset> lowered,
         List<Finding> notes) {
+    /// An old broker that still runs finds the claim at its next check.
+    private static final Duration FENCED_WITHIN = Duration.ofSeconds(15);
+
     public RecoveryReport {
         topics = List.copyOf(topics);
         lost = List.copyOf(lost);
@@ -36,14 +38,7 @@ public record RecoveryReport(
 
     static RecoveryReport of(
             RecoveryPlan plan, int generation, int restoredFrom, List<LoweredOffset> lowered) {
-        Optional<Duration> rpo =
-                plan.restoredUntil()
-                        .flatMap(until ->
-                                plan.lastSignOfLife()
-                                        .map(last ->
-                                                last.isAfter(until)
-                                                        ? Duration.between(until, last)
-                                                        : Duration.ZERO));
+        Optional<LossBound> rpo = LossBound.of(plan, plan.restoredUntil(), FENCED_WITHIN);
         return new RecoveryReport(
                 generation,
                 restoredFrom,

@@ -75,7 +75,7 @@ public final class RecoveryRun {
     private RecoveryReport checkedRun() throws ObjectStoreException, RecoveryException {
         refuseNested();
         BucketSurvey survey = BucketSurvey.read(store);
-        RecoveryPlan plan = RecoveryPlanner.plan(store, survey, options.offsetGap());
+        RecoveryPlan plan = RecoveryPlanner.plan(store, survey, options);
         if (plan.prepared()) {
             return alreadyThere(plan);
         }
@@ -91,9 +91,7 @@ public final class RecoveryRun {
         progress.done("journals closed: shards=" + plan.shards().size());
         BucketSurvey now = BucketSurvey.read(store);
         RecoveryPlan closed =
-                now.addsOnly(survey, ends)
-                        ? plan
-                        : RecoveryPlanner.plan(store, now, options.offsetGap());
+                now.addsOnly(survey, ends) ? plan : RecoveryPlanner.plan(store, now, options);
         if (closed.prepared()) {
             return alreadyThere(closed);
         }
@@ -230,6 +228,9 @@ public final class RecoveryRun {
                                 plan.openings(),
                                 first.journals(),
                                 first.lastFrameTimeMs());
+                if (journals.isPresent()) {
+                    journals = copy(plan, shard, journals.get());
+                }
                 if (!markers.theirs()
                         && journals.isPresent()
                         && CheckpointStore.put(
@@ -249,6 +250,24 @@ public final class RecoveryRun {
                         + first.shard()
                         + ", limit="
                         + INCARNATIONS_MAX);
+    }
+
+    private Optional<List<JournalRef>> copy(ShardPlan plan, ShardId shard, List<JournalRef> named)
+            throws ObjectStoreException, RecoveryException {
+        try {
+            return plan.journals()
+                    .put(
+                            store,
+                            plan.first().clusterId(),
+                            shard,
+                            named,
+                            plan.first().lastFrameTimeMs());
+        } catch (CorruptObjectException e) {
+            throw new RecoveryException(
+                    "a journal that must be copied is damaged: "
+                            + e.getMessage()
+                            + "; restore it from an old version or a backup, or run with --ignore-ticks");
+        }
     }
 
     private static ShardCheckpoint of(

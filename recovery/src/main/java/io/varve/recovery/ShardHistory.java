@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// thread; the ledgers are its own.
 ///
 /// @param checkpointIndex of the checkpoint that was used; empty when the journals start at 0
-/// @param ledgers partitions that are open at `endIndex`, each as far as the journals go
+/// @param ledgers partitions that are open at `endIndex`, each as far as a restore takes it
 /// @param refs all journals that are needed or were folded, in the order in which they were written
 /// @param journals those of them whose index could be read
 /// @param endIndex end of what could be folded
@@ -27,7 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// @param closed whether END is there
 /// @param closable false when the newest journal cannot be read, so that its end is not known
 /// @param epochMax highest leader epoch or base epoch plus term seen, also behind `endIndex`
-/// @param lastJournal the store's time of the newest journal that was folded
+/// @param completeUntil the journals hold what the shard acknowledged before this time
+/// @param ticks of the metadata shard: those in the checkpoint and the journals, oldest first
+/// @param afterTick null when no tick was asked for, or no journal ends at it
 record ShardHistory(
         ShardId shard,
         OptionalLong checkpointIndex,
@@ -44,11 +46,19 @@ record ShardHistory(
         boolean closed,
         boolean closable,
         long epochMax,
-        Optional<Instant> lastJournal) {
+        Optional<Instant> completeUntil,
+        List<StoredTick> ticks,
+        @Nullable AfterTick afterTick) {
     ShardHistory {
         gone = List.copyOf(gone);
         refs = List.copyOf(refs);
         journals = List.copyOf(journals);
         doomed = List.copyOf(doomed);
+        ticks = List.copyOf(ticks);
+    }
+
+    /// Partitions that end before the journals do, each with its end in the journals.
+    Map<PartitionId, Long> stopped() {
+        return afterTick == null ? Map.of() : afterTick.stopped();
     }
 }

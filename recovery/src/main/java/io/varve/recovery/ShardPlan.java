@@ -16,7 +16,7 @@ import java.util.OptionalLong;
 /// @param closeIndex where END is, or will be put
 /// @param closed whether END is there
 /// @param closable false when the newest journal cannot be read: only the claim fences then
-/// @param lastJournal since when records may be lost: the store's time of the newest journal
+/// @param restoredUntil everything that the shard acknowledged before this time comes back
 /// @param openings how its partitions are opened
 /// @param first the first checkpoint of the new generation's shard; journals that a run writes are
 ///   not in it yet
@@ -27,8 +27,9 @@ public record ShardPlan(
         long closeIndex,
         boolean closed,
         boolean closable,
-        Optional<Instant> lastJournal,
+        Optional<Instant> restoredUntil,
         List<RestoredOpening> openings,
+        FirstJournals journals,
         ShardCheckpoint first) {
     public ShardPlan {
         openings = List.copyOf(openings);

@@ -15,6 +15,7 @@ import io.varve.manifest.history.ShardWalk;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.key.ObjectName;
 import io.varve.manifest.metadata.MetadataFold;
+import io.varve.manifest.metadata.Tick;
 import io.varve.manifest.pack.PackFacts;
 import io.varve.manifest.pack.PackIndex;
 import io.varve.manifest.pack.PackKind;
@@ -23,6 +24,7 @@ import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.pack.PackTails;
 import io.varve.manifest.pack.SlimSections;
 import io.varve.manifest.state.PartitionLedger;
+import io.varve.manifest.state.ProducerState;
 import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
@@ -50,6 +52,9 @@ import org.jspecify.annotations.Nullable;
 /// contradicts the others it stops: later ones are read only for their epochs, and to know where
 /// END must go.
 ///
+/// With a tick, it starts from a checkpoint at or before the tick, and [AfterTick] decides what
+/// later journals add.
+///
 /// One instance per shard. Owner: the caller's thread.
 final class ShardReader {
     /// Whole indexes in memory.
@@ -68,6 +73,11 @@ final class ShardReader {
     private final List<JournalRef> refs = new ArrayList<>();
     private final List<Journal> journals = new ArrayList<>();
     private final AtomicLong fetchedBytes = new AtomicLong();
+    private final List<StoredTick> ticks = new ArrayList<>();
+    private OptionalLong tickEnd = OptionalLong.empty();
+    private @Nullable AfterTick afterTick;
+    private boolean spansTick;
+    private Optional<Instant> completeUntil = Optional.empty();
     private List<DoomedObject> doomed = List.of();
     private @Nullable MetadataFold metadata;
     private ShardWalk walk = new ShardWalk();
@@ -81,7 +91,6 @@ final class ShardReader {
     private long passedOver = -1; // the first index of a journal that cannot be used; or -1
     private long termMax;
     private long epochMax;
-    private Optional<Instant> lastJournal = Optional.empty();
 
     /// @param whole whether journals are to keep producers and control facts of each section: a
     ///   thousand partitions in an hour of journals take much memory
@@ -100,10 +109,27 @@ final class ShardReader {
         this.metadata = survey.shard().isMetadata() ? MetadataFold.empty() : null;
     }
 
+    /// The shard at the end of its journals.
+    ///
     /// @throws VersionTooNewException a later varve wrote something that is needed
     ShardHistory read() throws ObjectStoreException {
-        readCheckpoint();
+        return readFrom(Long.MAX_VALUE);
+    }
+
+    /// The shard as a restore to a tick leaves it.
+    ///
+    /// @param endIndex where the shard's journals end in the tick
+    ShardHistory readAt(long endIndex) throws ObjectStoreException {
+        tickEnd = OptionalLong.of(endIndex);
+        return readFrom(endIndex);
+    }
+
+    /// @param checkpointMax no later checkpoint is used
+    ShardHistory readFrom(long checkpointMax) throws ObjectStoreException {
+        readCheckpoint(checkpointMax);
         readJournals();
+        noteTickEnd(walk.endIndex());
+        AfterTick after = spansTick ? null : afterTick;
         SortedMap<PartitionId, PartitionLedger> ledgers = walk.partitions();
         long base = ledgers.values().stream().mapToLong(PartitionLedger::baseEpoch).max().orElse(0);
         ledgers.values()
@@ -111,7 +137,7 @@ final class ShardReader {
         return new ShardHistory(
                 survey.shard(),
                 checkpointIndex,
-                ledgers,
+                after == null ? ledgers : after.ledgers(),
                 List.copyOf(walk.closed().values()),
                 refs,
                 journals,
@@ -124,12 +150,30 @@ final class ShardReader {
                 closed,
                 closable,
                 Math.max(epochMax, base + termMax),
-                lastJournal);
+                completeUntil,
+                ticks,
+                after);
     }
 
-    private void readCheckpoint() throws ObjectStoreException {
+    /// @param nextIndex where the next journal begins
+    private void noteTickEnd(long nextIndex) {
+        if (afterTick == null && tickEnd.isPresent() && nextIndex >= tickEnd.getAsLong()) {
+            afterTick = new AfterTick(walk.partitions());
+            spansTick = walk.endIndex() > tickEnd.getAsLong() && !leapt;
+        }
+    }
+
+    private void noteTick(Instant storedAt) {
+        if (metadata != null) {
+            Tick.of(metadata.image().configs())
+                    .filter(tick -> ticks.isEmpty() || !ticks.getLast().tick().equals(tick))
+                    .ifPresent(tick -> ticks.add(new StoredTick(tick, storedAt)));
+        }
+    }
+
+    private void readCheckpoint(long checkpointMax) throws ObjectStoreException {
         ShardId shard = survey.shard();
-        CheckpointStore.Usable usable = CheckpointStore.newestUsable(store, shard, Long.MAX_VALUE);
+        CheckpointStore.Usable usable = CheckpointStore.newestUsable(store, shard, checkpointMax);
         for (CheckpointStore.Damaged damaged : usable.skipped()) {
             findings.add(
                     Finding.of(
@@ -190,11 +234,21 @@ final class ShardReader {
         termMax = checkpoint.lastTerm();
         lastFrameTimeMs = checkpoint.lastFrameTimeMs();
         String key = BucketKeys.checkpoint(survey.shard(), checkpoint.endIndex());
-        lastJournal =
-                survey.checkpoints().stream()
-                        .filter(object -> object.key().equals(key))
-                        .map(ObjectInfo::lastModified)
-                        .findFirst();
+        survey.checkpoints().stream()
+                .filter(object -> object.key().equals(key))
+                .map(ObjectInfo::lastModified)
+                .findFirst()
+                .ifPresent(storedAt -> {
+                    noteTick(storedAt);
+                    completeUntil = earlier(lastFrameTimeMs, storedAt);
+                });
+    }
+
+    /// A time of a broker's clock counts only as far as the store's clock agrees.
+    private static Optional<Instant> earlier(long brokerMs, Instant storedAt) {
+        return brokerMs <= 0
+                ? Optional.empty()
+                : Optional.of(Instant.ofEpochMilli(Math.min(brokerMs, storedAt.toEpochMilli())));
     }
 
     /// Journals that the checkpoint names: only their indexes, to know which partition's records
@@ -470,6 +524,7 @@ final class ShardReader {
                     wrong.text());
             return;
         }
+        noteTickEnd(facts.firstIndex());
         try {
             replayMetadata(ref, index, read.batches());
             walk.take(index, object.lastModified().toEpochMilli());
@@ -477,13 +532,21 @@ final class ShardReader {
             breakAt(object, Kind.CRC_MISMATCH, String.valueOf(e.getMessage()));
             return;
         }
-        index.sections().stream()
-                .flatMap(section -> section.producers().stream())
-                .forEach(producer ->
-                        lastFrameTimeMs = Math.max(lastFrameTimeMs, producer.lastTimestampMs()));
+        if (afterTick != null) {
+            afterTick.take(ref.key(), index);
+        }
+        noteTick(object.lastModified());
+        // Under a backlog a journal is written long after its last frame, which only producers
+        // date.
+        OptionalLong frameTimeMs =
+                index.sections().stream()
+                        .flatMap(section -> section.producers().stream())
+                        .mapToLong(ProducerState::lastTimestampMs)
+                        .max();
+        lastFrameTimeMs = Math.max(lastFrameTimeMs, frameTimeMs.orElse(0));
+        completeUntil = earlier(frameTimeMs.orElse(facts.createdAtMs()), object.lastModified());
         refs.add(ref);
         journals.add(new Journal(ref, slim == null ? index : slim.of(index), read.fetched()));
-        lastJournal = Optional.of(object.lastModified());
     }
 
     private void breakAt(ObjectInfo object, Kind kind, String why) {

@@ -5,7 +5,6 @@ import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.metadata.ShardDirectories;
-import io.varve.manifest.partition.Gap;
 import io.varve.manifest.partition.ManifestStore;
 import io.varve.manifest.partition.PartitionManifest;
 import io.varve.manifest.state.PartitionLedger;
@@ -17,17 +16,22 @@ import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.ParallelReads;
 import io.varve.recovery.Finding.Kind;
 import io.varve.recovery.Finding.Severity;
+import io.varve.recovery.ManifestChoice.Reach;
 import io.varve.recovery.PartitionPlan.Origin;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -37,46 +41,42 @@ import org.apache.kafka.metadata.PartitionRegistration;
 final class TopicAssembly {
     private final ObjectStore store;
     private final int sourceGeneration;
-    private final Map<PartitionId, List<Gap>> leftOut;
+    private final ClusterHistory history;
     private final MetadataImage image;
     private final List<Finding> findings;
     private final TreeMap<PartitionId, PartitionPlan> plans = new TreeMap<>();
     private final Map<PartitionId, Integer> shards = new HashMap<>();
-    private final Set<PartitionId> gone;
+    private final Set<PartitionId> gone = new HashSet<>();
     private Optional<PartitionPlan> metadata = Optional.empty();
 
-    /// @param gone partitions that a shard closed
-    TopicAssembly(
-            ObjectStore store,
-            Lineage lineage,
-            MetadataImage image,
-            Set<PartitionId> gone,
-            List<Finding> findings) {
+    TopicAssembly(ObjectStore store, ClusterHistory history, List<Finding> findings) {
         this.store = store;
-        this.sourceGeneration = lineage.source();
-        this.leftOut = lineage.leftOut();
-        this.image = image;
-        this.gone = Set.copyOf(gone);
+        this.history = history;
+        this.sourceGeneration = history.survey().lineage().source();
+        this.image = history.metadata().image();
         this.findings = findings;
+        history.shards().forEach(shard -> shard.gone().forEach(left -> gone.add(left.id())));
     }
 
     private record Job(
-            PartitionLedger ledger, Origin origin, List<JournalPart> sections, List<Gap> leftOut) {}
+            PartitionLedger ledger, Origin origin, List<JournalPart> sections, Reach reach) {}
 
     /// Reads the manifests of all partitions that shards know, and of those that only the metadata
     /// knows what there is.
-    void assemble(List<ShardHistory> histories) throws ObjectStoreException {
+    void assemble() throws ObjectStoreException {
         List<Job> jobs = new ArrayList<>();
         Map<PartitionId, String> topicNames = new HashMap<>();
-        Map<PartitionId, PartitionLedger> newest = newest(histories);
-        for (ShardHistory history : histories) {
-            Map<PartitionId, List<JournalPart>> sections = sections(history);
-            for (PartitionLedger ledger : history.ledgers().values()) {
-                if (newest.get(ledger.id()) != ledger) {
+        Map<PartitionId, ShardHistory> carriers = history.carriers();
+        for (ShardHistory shard : history.shards()) {
+            Map<PartitionId, List<JournalPart>> sections = sections(shard);
+            for (PartitionLedger ledger : shard.ledgers().values()) {
+                if (!Objects.requireNonNull(carriers.get(ledger.id()))
+                        .shard()
+                        .equals(shard.shard())) {
                     continue;
                 }
-                shards.put(ledger.id(), history.shard().shard());
-                if (ledger.topicRecord().isEmpty() && !history.shard().isMetadata()) {
+                shards.put(ledger.id(), shard.shard().shard());
+                if (ledger.topicRecord().isEmpty() && !shard.shard().isMetadata()) {
                     ledger.topicChanged(topicRecord(ledger));
                 }
                 topicNames.put(ledger.id(), ledger.topicName());
@@ -85,11 +85,16 @@ final class TopicAssembly {
                                 ledger,
                                 origin(ledger.id()),
                                 sections.getOrDefault(ledger.id(), List.of()),
-                                leftOut.getOrDefault(ledger.id(), List.of())));
+                                reach(shard, ledger)));
             }
         }
+        Lineage lineage = history.survey().lineage();
         PartitionReader reader =
-                new PartitionReader(ListedTogether.of(store, topicNames), sourceGeneration);
+                new PartitionReader(
+                        ListedTogether.of(store, topicNames),
+                        sourceGeneration,
+                        new SpareJournals(
+                                store, lineage.identity().clusterId(), history.survey().shards()));
         for (PartitionReader.Outcome outcome :
                 ParallelReads.map(
                         ParallelReads.ALL_CONNECTIONS,
@@ -99,13 +104,58 @@ final class TopicAssembly {
                                         job.ledger(),
                                         job.origin(),
                                         job.sections(),
-                                        job.leftOut()))) {
+                                        lineage.leftOut()
+                                                .getOrDefault(job.ledger().id(), List.of()),
+                                        job.reach()))) {
             findings.addAll(outcome.findings());
             plans.put(outcome.plan().id(), outcome.plan());
         }
         metadata = Optional.ofNullable(plans.remove(new PartitionId(Uuid.METADATA_TOPIC_ID, 0)));
         markDeleted();
         addUnknown();
+        nameLeftOut();
+    }
+
+    private Reach reach(ShardHistory shard, PartitionLedger ledger) {
+        if (history.tick() == null || shard.shard().isMetadata()) {
+            return Reach.ALL;
+        }
+        return shard.stopped().containsKey(ledger.id()) || !ledger.openTransactions().isEmpty()
+                ? Reach.NO_FURTHER
+                : Reach.PLAIN_RECORDS;
+    }
+
+    /// Records that journals hold after the tick, and that do not come back.
+    private void nameLeftOut() {
+        StoredTick tick = history.tick();
+        if (tick == null) {
+            return;
+        }
+        Map<PartitionId, Long> journaled = new HashMap<>();
+        for (ShardHistory shard : history.shards()) {
+            shard.ledgers()
+                    .forEach((id, ledger) ->
+                            journaled.merge(
+                                    id,
+                                    shard.stopped().getOrDefault(id, ledger.highWatermark()),
+                                    Math::max));
+        }
+        for (PartitionPlan plan : plans.values()) {
+            long end = journaled.getOrDefault(plan.id(), 0L);
+            if (end > plan.endOffset() && plan.origin() != Origin.DELETED) {
+                findings.add(
+                        Finding.of(
+                                Kind.AFTER_TICK,
+                                Severity.WARNING,
+                                BucketKeys.partitionPrefix(plan.topicName(), plan.id()),
+                                plan.topicName(),
+                                plan.id(),
+                                plan.endOffset(),
+                                end,
+                                "records after the tick are left out, because other shards may lack what they depend on: tick="
+                                        + tick.time()));
+            }
+        }
     }
 
     /// What the lost journal said that opened the partition.
@@ -130,29 +180,6 @@ final class TopicAssembly {
     private TopicDocument document(TopicImage topic) {
         return new TopicDocument(
                 topic.name(), topic.id(), topic.partitions().size(), configs(topic.name()));
-    }
-
-    /// A partition that was moving may be in two shards: the one that it left knows it only up to
-    /// there, and one that it never came to only up to where that was given up. When both know as
-    /// much, the new one counts.
-    private static Map<PartitionId, PartitionLedger> newest(List<ShardHistory> histories) {
-        Map<PartitionId, PartitionLedger> newest = new HashMap<>();
-        for (ShardHistory history : histories) {
-            for (PartitionLedger ledger : history.ledgers().values()) {
-                newest.merge(
-                        ledger.id(),
-                        ledger,
-                        (one, other) ->
-                                Comparator.comparingLong(PartitionLedger::highWatermark)
-                                                        .thenComparingInt(
-                                                                PartitionLedger::baseEpoch)
-                                                        .compare(one, other)
-                                                >= 0
-                                        ? one
-                                        : other);
-            }
-        }
-        return newest;
     }
 
     private static Map<PartitionId, List<JournalPart>> sections(ShardHistory history) {
@@ -303,6 +330,25 @@ final class TopicAssembly {
     private Map<String, String> configs(String topicName) {
         return image.configs()
                 .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topicName));
+    }
+
+    /// Folders of all topics that the metadata or a shard knows, alive or deleted.
+    NavigableSet<String> knownFolders() {
+        NavigableSet<String> folders = new TreeSet<>();
+        folders.add(
+                BucketKeys.topicPrefix(Topic.CLUSTER_METADATA_TOPIC_NAME, Uuid.METADATA_TOPIC_ID));
+        image.topics()
+                .topicsById()
+                .forEach((id, topic) -> folders.add(BucketKeys.topicPrefix(topic.name(), id)));
+        plans.forEach(
+                (id, plan) -> folders.add(BucketKeys.topicPrefix(plan.topicName(), id.topicId())));
+        for (ShardHistory shard : history.shards()) {
+            shard.gone()
+                    .forEach(left ->
+                            folders.add(
+                                    BucketKeys.topicPrefix(left.topicName(), left.id().topicId())));
+        }
+        return folders;
     }
 
     Optional<PartitionPlan> metadata() {

@@ -97,14 +97,10 @@ public final class TopicPlanner {
 
         private void read() throws ObjectStoreException {
             ClusterHistory history =
-                    ClusterHistory.read(
-                            store,
-                            lineage,
-                            BucketSurvey.read(store, lineage).shards(),
-                            findings,
-                            true);
+                    new TickChoice(store, BucketSurvey.read(store, lineage), true)
+                            .read(false, findings);
             histories.addAll(history.shards());
-            TopicAssembly assembly = history.assemble(store, lineage, findings);
+            TopicAssembly assembly = history.assemble(store, findings);
             metadata = assembly.metadata();
             assembly.topics().forEach(topic -> alive.put(topic.name(), topic));
             Set<Uuid> known = new HashSet<>();

@@ -47,7 +47,7 @@ final class TickRound {
     private final Ticks.Parts parts;
     private final TickCalls calls;
     private final @Nullable Tick previous;
- private Duration paused = Duration.ZERO;
+    private Duration paused = Duration.ZERO;
 
     TickRound(Ticks.Parts parts, TickCalls calls) {
         this.parts = parts;
@@ -118,7 +118,11 @@ final class TickRound {
         long tick = parts.random().nextLong(1, Long.MAX_VALUE);
         long beganNs = System.nanoTime();
         try {
-            var _ = all(shards, shard -> calls.pause(shard, tick, pauseLimit), "no pause in shard ");
+            var _ =
+                    all(
+                            shards,
+                            shard -> calls.pause(shard, tick, pauseLimit),
+                            "no pause in shard ");
         } catch (Failure e) {
             shards.forEach(shard -> calls.resume(shard, tick));
             throw e;

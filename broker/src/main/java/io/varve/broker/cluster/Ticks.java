@@ -12,9 +12,7 @@ import io.varve.broker.security.Causes;
 import io.varve.manifest.metadata.Tick;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +40,9 @@ public final class Ticks {
 
     private static final Duration PAUSE_LIMIT_MAX = Duration.ofMillis(1_600);
     private static final Duration AGAIN_AFTER = Duration.ofMillis(250);
+
+    /// After a failure, shards work this many times as long as they were paused.
+    private static final int WORK_PER_PAUSE = 10;
 
     /// Elections take seconds; failures for longer than this are reported.
     private static final Duration QUIET_FAILURES = Duration.ofSeconds(30);
@@ -155,10 +156,11 @@ public final class Ticks {
             return new StepResult.Progressed();
         }
         String failure = "this broker is not the controller";
+        TickRound round = new TickRound(parts, calls);
         try {
             if (active) {
                 dueNs = nowNs + period.toNanos();
-                take(asked != null);
+                take(round, asked != null);
                 if (asked != null) {
                     asked.complete(new byte[0]);
                 }
@@ -168,7 +170,7 @@ public final class Ticks {
             return new StepResult.Finished();
         } catch (TickRound.Failure e) {
             failure = String.valueOf(e.getMessage());
-            return failed(e);
+            return failed(e, round.paused());
         } finally {
             if (asked != null && !asked.isDone()) {
                 asked.completeExceptionally(new IllegalStateException(failure));
@@ -178,16 +180,19 @@ public final class Ticks {
 
     /// The first tick waits for the end of a rolling upgrade: a shard that an older version leads
     /// could take no part, and a restore would go back to the last tick before that.
-    private void take(boolean always) throws TickRound.Failure, InterruptedException {
+    private void take(TickRound round, boolean always)
+            throws TickRound.Failure, InterruptedException {
         if (areTaken() || calls.allTakePart().join()) {
-            new TickRound(parts, calls).run(always, pauseLimit);
+            round.run(always, pauseLimit);
         }
     }
 
-    private StepResult failed(TickRound.Failure failure) {
+    private StepResult failed(TickRound.Failure failure, Duration paused) {
         long nowNs = System.nanoTime();
-        dueNs = nowNs + AGAIN_AFTER.toNanos();
-        pauseLimit = Collections.min(List.of(pauseLimit.multipliedBy(2), PAUSE_LIMIT_MAX));
+        dueNs = nowNs + Math.max(AGAIN_AFTER.toNanos(), WORK_PER_PAUSE * paused.toNanos());
+        if (paused.isPositive() && pauseLimit.compareTo(PAUSE_LIMIT_MAX) < 0) {
+            pauseLimit = pauseLimit.multipliedBy(2);
+        }
         Duration failing = Duration.ofNanos(nowNs - succeededNs);
         if (failing.compareTo(QUIET_FAILURES) < 0) {
             LOG.debug("no tick, will retry: {}", failure.getMessage());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.http;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -158,7 +159,6 @@ public interface AdminView {
     record FailingJob(
             String job, int broker, @Nullable Integer shard, boolean stopped, String error) {}
 
-    
     /// @param noTick why no tick covers what was flushed, so that a restore would lack the newest
     ///   transactions and group offsets; null when one does
     record Flushed(

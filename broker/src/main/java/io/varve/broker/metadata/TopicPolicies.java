@@ -4,6 +4,7 @@ package io.varve.broker.metadata;
 import io.varve.broker.config.TopicConfigs;
 import io.varve.broker.config.TopicPolicy;
 import io.varve.broker.write.AppendRules;
+import io.varve.manifest.metadata.Tick;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.image.ConfigurationsImage;
@@ -50,7 +51,13 @@ public final class TopicPolicies {
     private Known current(MetadataImage image) {
         Known now = known;
         if (now.configs() != image.configs()) {
-            now = new Known(image.configs(), new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
+            now =
+                    Tick.isOnlyChange(now.configs(), image.configs())
+                            ? new Known(image.configs(), now.policies(), now.rules())
+                            : new Known(
+                                    image.configs(),
+                                    new ConcurrentHashMap<>(),
+                                    new ConcurrentHashMap<>());
             known = now;
         }
         return now;

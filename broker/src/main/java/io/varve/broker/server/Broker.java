@@ -566,7 +566,8 @@ public final class Broker implements AutoCloseable {
                         bucket.store().as(Priority.READ),
                         link,
                         new BrokerDrains(link, view, peers, states),
-                        loops, ticks);
+                        loops,
+                        ticks);
         try {
             return AdminHttp.start(
                     new InetSocketAddress(address.host(), address.port()),

@@ -82,7 +82,8 @@ final class BrokerAdmin implements AdminView {
             ObjectStore store,
             ControllerLink controller,
             BrokerDrains drains,
-            BackgroundLoops loops, Ticks ticks) {
+            BackgroundLoops loops,
+            Ticks ticks) {
         this.cluster = cluster;
         this.states = states;
         this.duties = duties;

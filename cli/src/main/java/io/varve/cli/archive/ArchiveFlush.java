@@ -71,7 +71,9 @@ final class ArchiveFlush implements Callable<Integer> {
         flushed.partitions().forEach(p -> table.row(p.topic(), p.partition(), p.endOffset()));
         output.print(flushed, table.toString());
         if (flushed.noTick() != null) {
-            output.say("warning: the records are in the bucket, but a restore would lack the newest transactions and group offsets: " + flushed.noTick());
+            output.say(
+                    "warning: the records are in the bucket, but a restore would lack the newest transactions and group offsets: "
+                            + flushed.noTick());
         }
         return ExitCode.DONE;
     }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /// Asks all brokers to flush what they lead, again until every partition was flushed by somebody:
 /// leadership may move between two questions, and does shortly after a topic is made.
@@ -57,13 +58,14 @@ public final class FlushRounds {
         while (true) {
             try {
                 String noTick = round(flushed);
- requireAll(wanted, flushed);
+                requireAll(wanted, flushed);
                 return new Flushed(
                         flushed.values().stream()
                                 .sorted(
                                         Comparator.comparing(FlushedPartition::topic)
                                                 .thenComparingInt(FlushedPartition::partition))
-                                .toList(), noTick);
+                                .toList(),
+                        noTick);
             } catch (CommandFailure e) {
                 if (System.nanoTime() - endNs >= 0 || Thread.currentThread().isInterrupted()) {
                     throw e;
@@ -74,7 +76,8 @@ public final class FlushRounds {
     }
 
     /// @return why a broker could not have a tick taken; null when all could
-    private @Nullable String round(Map<TopicPartition, FlushedPartition> flushed) throws CommandFailure {
+    private @Nullable String round(Map<TopicPartition, FlushedPartition> flushed)
+            throws CommandFailure {
         String noTick = null;
         for (Broker broker : brokers.now()) {
             Flushed answer = broker.flush();
@@ -86,7 +89,7 @@ public final class FlushRounds {
                         (old, now) -> old.endOffset() > now.endOffset() ? old : now);
             }
         }
- return noTick;
+        return noTick;
     }
 
     private static void requireAll(

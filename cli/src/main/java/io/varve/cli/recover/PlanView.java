@@ -3,9 +3,12 @@ package io.varve.cli.recover;
 
 import io.varve.recovery.Finding;
 import io.varve.recovery.GroupPlan;
+import io.varve.recovery.LossBound;
 import io.varve.recovery.PartitionPlan;
 import io.varve.recovery.RecoveryPlan;
+import io.varve.recovery.ShardPlan;
 import io.varve.recovery.TopicPlan;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -18,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 /// @param restoredFrom generation in the bucket
 /// @param generation that a run makes
 /// @param prepared a run has nothing to do: its result is there already and no broker has opened it
-/// @param restoredUntil, lastSignOfLife ISO-8601 UTC, null when nothing says
+/// @param consistent all shards are restored to one tick, so no transaction is torn
+/// @param restoredUntil everything that was acknowledged before comes back; ISO-8601 UTC, null when
+///   nothing says
+/// @param lastSignOfLife ISO-8601 UTC, null when nothing says
 /// @param lost what is not as it was; empty: all comes back
 /// @param lowered group offsets that lie behind a restored end
 /// @param recommendedOffsetGap what to give as --offset-gap because groups were ahead; 0: none were
@@ -29,16 +35,35 @@ record PlanView(
         int restoredFrom,
         int generation,
         boolean prepared,
+        boolean consistent,
         @Nullable String restoredUntil,
         @Nullable String lastSignOfLife,
         List<Topic> topics,
         List<Group> groups,
         Rpo rpo,
+        List<Shard> shards,
         List<Found> lost,
         List<Lowered> lowered,
         long recommendedOffsetGap,
         List<Found> notes,
         Cost cost) {
+
+    /// @param restoredUntil as that of the plan, or later if only plain records followed
+    /// @param rpoSeconds as [Rpo#seconds]
+    record Shard(
+            int shard,
+            int partitions,
+            @Nullable String restoredUntil,
+            @Nullable Double rpoSeconds) {
+        static Shard of(RecoveryPlan plan, ShardPlan shard) {
+            return new Shard(
+                    shard.from().shard(),
+                    shard.openings().size(),
+                    shard.restoredUntil().map(Instant::toString).orElse(null),
+                    Rpo.of(LossBound.of(plan, shard.restoredUntil(), Duration.ZERO), false)
+                            .seconds());
+        }
+    }
 
     /// @param adopted found in a shard, no metadata names it
     record Topic(
@@ -158,13 +183,18 @@ record PlanView(
                 plan.source(),
                 plan.prepared() ? plan.source() : plan.target(),
                 plan.prepared(),
+                plan.tick().isPresent(),
                 plan.restoredUntil().map(Instant::toString).orElse(null),
                 plan.lastSignOfLife().map(Instant::toString).orElse(null),
                 plan.topics().stream().map(Topic::of).toList(),
                 plan.groups().stream().map(Group::of).toList(),
                 Rpo.of(
-                        Rpo.between(plan.restoredUntil(), plan.lastSignOfLife()),
+                        LossBound.of(plan, plan.restoredUntil(), Duration.ZERO),
                         !plan.lost().isEmpty()),
+                plan.shards().stream()
+                        .filter(shard -> !shard.openings().isEmpty())
+                        .map(shard -> Shard.of(plan, shard))
+                        .toList(),
                 Found.all(plan.lost().stream()),
                 plan.lowered().stream().map(Lowered::of).toList(),
                 plan.recommendedOffsetGap(),

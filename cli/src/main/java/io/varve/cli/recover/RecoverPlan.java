@@ -38,10 +38,14 @@ final class RecoverPlan implements Callable<Integer> {
 
     @Mixin private final BucketAccess bucket = new BucketAccess();
     @Mixin private final OffsetGap offsetGap = new OffsetGap();
+    @Mixin private final IgnoreTicks ignoreTicks = new IgnoreTicks();
 
     @Override
     public Integer call() throws CommandFailure {
         long gap = offsetGap.offsets();
+        if (ignoreTicks.given() && !scope.topics().isEmpty()) {
+            throw new CommandFailure("--ignore-ticks goes with --cluster only");
+        }
         try (ObjectStore store = bucket.open()) {
             if (!scope.topics().isEmpty()) {
                 List<TopicSource> sources = TopicPlanner.plan(store, scope.topics());
@@ -50,7 +54,9 @@ final class RecoverPlan implements Callable<Integer> {
                 output.print(plan, plan.text());
                 return plan.lost().isEmpty() ? ExitCode.DONE : ExitCode.BAD_NEWS;
             }
-            PlanView plan = PlanView.of(bucket.url(), RecoveryPlanner.plan(store, gap));
+            PlanView plan =
+                    PlanView.of(
+                            bucket.url(), RecoveryPlanner.plan(store, gap, ignoreTicks.given()));
             output.print(plan, ReportText.plan(plan));
             return plan.lost().isEmpty() ? ExitCode.DONE : ExitCode.BAD_NEWS;
         } catch (RecoveryException | VersionTooNewException e) {

@@ -67,6 +67,7 @@ final class RecoverRun implements Callable<Integer> {
     @Mixin private final BucketAccess bucket = new BucketAccess();
     @Mixin private final ClusterAccess cluster = new ClusterAccess();
     @Mixin private final OffsetGap offsetGap = new OffsetGap();
+    @Mixin private final IgnoreTicks ignoreTicks = new IgnoreTicks();
     @Mixin private final Confirmation confirmation = new Confirmation();
 
     @Option(
@@ -183,7 +184,7 @@ final class RecoverRun implements Callable<Integer> {
 
     /// What is lost is written off: so first comes back what other objects still tell.
     private void bringBack(ObjectStore store) throws ObjectStoreException, RecoveryException {
-        RecoveryPlan plan = RecoveryPlanner.plan(store);
+        RecoveryPlan plan = RecoveryPlanner.plan(store, 0, ignoreTicks.given());
         List<ObjectName> lost =
                 plan.lost().stream().map(finding -> BucketKeys.parse(finding.key())).toList();
         boolean manifests =
@@ -209,9 +210,9 @@ final class RecoverRun implements Callable<Integer> {
     }
 
     private int restoreTopics(List<String> topics, long startNs) throws CommandFailure {
-        if (force || acceptLoss || wait != null || offsetGap.offsets() > 0) {
+        if (force || acceptLoss || wait != null || offsetGap.offsets() > 0 || ignoreTicks.given()) {
             throw new CommandFailure(
-                    "--force, --accept-loss, --wait and --offset-gap go with --cluster only");
+                    "--force, --accept-loss, --wait, --offset-gap and --ignore-ticks go with --cluster only");
         }
         BrokerHttp broker = cluster.brokers().getFirst();
         ClusterInfo info = broker.get("/api/v1/cluster", ClusterInfo.class);
@@ -292,7 +293,7 @@ final class RecoverRun implements Callable<Integer> {
         if (confirmation.unasked()) {
             return "restore " + scope.named() + " in " + bucket.url();
         }
-        RecoveryPlan plan = RecoveryPlanner.plan(store);
+        RecoveryPlan plan = RecoveryPlanner.plan(store, 0, ignoreTicks.given());
         return "restore cluster "
                 + plan.clusterId()
                 + " in "
@@ -313,7 +314,9 @@ final class RecoverRun implements Callable<Integer> {
 
     private RecoveryOptions options() throws CommandFailure {
         RecoveryOptions options =
-                RecoveryOptions.careful(runner()).withOffsetGap(offsetGap.offsets());
+                RecoveryOptions.careful(runner())
+                        .withOffsetGap(offsetGap.offsets())
+                        .withIgnoreTicks(ignoreTicks.given());
         if (force) {
             options = options.withForce();
         }

@@ -6,11 +6,17 @@ import io.varve.cli.recover.PlanView.Lowered;
 import io.varve.cli.recover.PlanView.Partition;
 import io.varve.cli.recover.PlanView.Topic;
 import io.varve.cli.shell.Table;
+import io.varve.recovery.Finding.Kind;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// What plan and run have in common when people read them. Stateless.
 final class ReportText {
     private static final int LISTED_MAX = 20;
+    private static final List<String> LEAVE_OUT =
+            Stream.of(Kind.AFTER_TICK, Kind.INCOMPLETE_TICK, Kind.UNKNOWN_TOPIC, Kind.JOURNAL_HOLE)
+                    .map(Kind::label)
+                    .toList();
 
     private ReportText() {}
 
@@ -22,12 +28,19 @@ final class ReportText {
                 plan.prepared()
                         ? ": its restore is ready, start brokers on empty directories"
                         : " would become generation " + plan.generation());
-        text.append("\nnewest journal: ").append(orNone(plan.restoredUntil()));
+        text.append("\nrestored until: ").append(orNone(plan.restoredUntil()));
+        text.append(
+                plan.consistent()
+                        ? ", a tick over all shards"
+                        : ", no tick: each shard ends where its journals end");
         text.append("\nlast sign of life: ").append(orNone(plan.lastSignOfLife()));
         text.append("\n\n").append(topics(plan.topics()));
+        text.append('\n').append(shards(plan.shards()));
         text.append("\ngroups: ").append(plan.groups().size()).append('\n');
         text.append(lowered(plan.lowered())).append(recommended(plan.recommendedOffsetGap()));
-        text.append(lost(plan.lost())).append(plan.rpo().text()).append(notes(plan.notes()));
+        text.append(lost(plan.lost(), plan.notes()))
+                .append(plan.rpo().text())
+                .append(notes(plan.notes()));
         text.append("cost: requests=").append(plan.cost().requests());
         text.append(", bytesRead=").append(plan.cost().bytesRead());
         text.append("; a run puts about ").append(plan.cost().runPuts()).append(" objects\n");
@@ -59,6 +72,23 @@ final class ReportText {
             }
         }
         return table.toString();
+    }
+
+    private static String shards(List<PlanView.Shard> shards) {
+        Table table = new Table("SHARD", "PARTITIONS", "RESTORED-UNTIL", "LOST-AT-MOST");
+        shards.forEach(shard ->
+                table.row(
+                        shard.shard(),
+                        shard.partitions(),
+                        orNone(shard.restoredUntil()),
+                        shard.rpoSeconds() == null ? "unknown" : shard.rpoSeconds() + " s"));
+        return table.toString();
+    }
+
+    /// Says "nothing" only if no note names records that are left out.
+    static String lost(List<Found> lost, List<Found> notes) {
+        boolean leftOut = notes.stream().anyMatch(note -> LEAVE_OUT.contains(note.kind()));
+        return lost.isEmpty() && leftOut ? "left out: records that the notes name\n" : lost(lost);
     }
 
     /// Every loss is named: none is left out.

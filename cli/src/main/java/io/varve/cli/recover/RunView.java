@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A finished restore as it is printed.
 ///
-/// @param restoredUntil the store's time of the newest journal, ISO-8601 UTC
+/// @param restoredUntil everything that was acknowledged before is there; ISO-8601 UTC
 /// @param rto null when nobody waited for the cluster
 record RunView(
         int generation,
@@ -48,8 +48,11 @@ record RunView(
         text.append("; brokers started on empty directories with this bucket open it\n\n");
         text.append(ReportText.topics(topics)).append('\n');
         text.append(ReportText.lowered(lowered))
-                .append(ReportText.lost(lost))
+                .append(ReportText.lost(lost, notes))
                 .append(ReportText.notes(notes));
+        if (restoredUntil != null) {
+            text.append("restored until: ").append(restoredUntil).append('\n');
+        }
         text.append(rpo.text());
         Rto measured = rto;
         if (measured != null) {

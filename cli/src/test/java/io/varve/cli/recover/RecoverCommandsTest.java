@@ -212,13 +212,15 @@ class RecoverCommandsTest {
                 1,
                 2,
                 false,
+                true,
                 "2026-01-31T12:00:00Z",
                 null,
                 List.of(TOPIC),
                 List.of(
                         new PlanView.Group(
                                 "billing", List.of(new PlanView.Offset("orders", 0, 60, 70)))),
-                new Rpo(249.0, null, !lost.isEmpty()),
+                new Rpo(249.0, 900.0, null, !lost.isEmpty()),
+                List.of(new PlanView.Shard(1, 1, "2026-01-31T12:00:00Z", 249.0)),
                 lost,
                 List.of(LOWERED),
                 1_000,
@@ -239,6 +241,7 @@ class RecoverCommandsTest {
                 .contains("billing")
                 .contains("--offset-gap 1000")
                 .contains("look for them")
+                .contains("249.0 s are lost, if any were written; up to 900.0 s if the brokers")
                 .contains("would become generation 2");
         assertThat(ReportText.plan(plan(List.of())))
                 .contains("lost: nothing that the bucket ever held");
@@ -251,7 +254,7 @@ class RecoverCommandsTest {
                         2,
                         1,
                         "2026-01-31T12:00:00Z",
-                        new Rpo(4.5, null, true),
+                        new Rpo(4.5, 4.5, null, true),
                         new RunView.Rto(3.25, 4, 5),
                         List.of(TOPIC),
                         List.of(LOSS),
@@ -262,7 +265,7 @@ class RecoverCommandsTest {
                         2,
                         1,
                         null,
-                        new Rpo(null, null, false),
+                        new Rpo(null, null, null, false),
                         null,
                         List.of(),
                         List.of(),
@@ -275,7 +278,7 @@ class RecoverCommandsTest {
                 .contains("RPO: at most the records of the last 4.5 s")
                 .contains("first read 3.25 s");
         assertThat(unmeasured.text())
-                .contains("RPO: nothing is known to be lost")
+                .contains("RPO: the period of data loss is unknown")
                 .doesNotContain("RTO");
     }
 

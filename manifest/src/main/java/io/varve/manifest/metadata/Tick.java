@@ -4,6 +4,8 @@ package io.varve.manifest.metadata;
 import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.ShardId;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -14,6 +16,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.image.ConfigurationImage;
 import org.apache.kafka.image.ConfigurationsImage;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
@@ -63,6 +66,13 @@ public record Tick(long timeMs, long tookMs, SortedMap<ShardId, Long> ends) {
     public static boolean isRecord(ConfigRecord record) {
         return record.resourceType() == RESOURCE.type().id()
                 && record.resourceName().equals(RESOURCE.name());
+    }
+
+    /// Whether two states of the configs differ in nothing but the tick.
+    public static boolean isOnlyChange(ConfigurationsImage before, ConfigurationsImage after) {
+        Map<ConfigResource, ConfigurationImage> others = new HashMap<>(before.resourceData());
+        others.compute(RESOURCE, (_, _) -> after.resourceData().get(RESOURCE));
+        return others.equals(after.resourceData());
     }
 
     public OptionalLong endOf(ShardId shard) {

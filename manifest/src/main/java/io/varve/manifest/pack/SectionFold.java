@@ -54,7 +54,10 @@ public final class SectionFold {
         return facts.subList(adopted(section).isPresent() ? 2 : 1, facts.size());
     }
 
-    private static PartitionLedger open(PackSection section) {
+    /// The partition that a section opens, before any of its records.
+    ///
+    /// @throws CorruptObjectException the section opens none
+    public static PartitionLedger open(PackSection section) {
         if (section.facts().isEmpty()
                 || !(section.facts().getFirst() instanceof ControlFact.Opened opened)) {
             throw new CorruptObjectException(

@@ -116,6 +116,21 @@ public final class ManifestStore {
                 .findFirst();
     }
 
+    /// The rows of all segments that touch a range of offsets, those in pages too.
+    public static List<SegmentEntry> entriesIn(
+            ObjectStore store, PartitionManifest manifest, long start, long end)
+            throws ObjectStoreException {
+        List<SegmentEntry> entries = new ArrayList<>();
+        for (PageRef page : manifest.pagesIn(start, end)) {
+            entries.addAll(
+                    readPage(store, manifest.topicName(), manifest.id(), page)
+                            .rows()
+                            .entriesIn(start, end));
+        }
+        entries.addAll(manifest.inline().entriesIn(start, end));
+        return entries;
+    }
+
     /// Reads one version.
     ///
     /// @throws ObjectStoreException.NotFound it is not there
