@@ -79,10 +79,10 @@ final class RunTests implements TestExecutionListener {
         return reasons;
     }
 
-    private static Optional<String> reasonFor(String line, Map<Pattern, String> reasons) {
+    private static Optional<Map.Entry<Pattern, String>> reasonFor(
+            String line, Map<Pattern, String> reasons) {
         return reasons.entrySet().stream()
                 .filter(each -> each.getKey().matcher(line).find())
-                .map(Map.Entry::getValue)
                 .findFirst();
     }
 
@@ -91,7 +91,7 @@ final class RunTests implements TestExecutionListener {
             return FilterResult.includedIf(true);
         }
         String name = method.getJavaClass().getSimpleName() + "." + method.getMethodName();
-        Optional<String> reason = reasonFor(name, leftOut);
+        Optional<String> reason = reasonFor(name, leftOut).map(Map.Entry::getValue);
         reason.ifPresent(why -> RESULTS.println("not run " + name + ": " + why));
         return FilterResult.includedIf(reason.isEmpty());
     }
@@ -176,10 +176,11 @@ final class RunTests implements TestExecutionListener {
         }
         Throwable error = result.getThrowable().orElseThrow();
         String line = name[0] + "." + name[1] + ": " + message(error);
-        Optional<String> reason = reasonFor(line, reasons);
+        Optional<Map.Entry<Pattern, String>> reason = reasonFor(line, reasons);
         if (reason.isPresent()) {
             known++;
-            RESULTS.println("known   " + name[0] + "." + name[1] + ": " + reason.get());
+            RESULTS.println("known   " + name[0] + "." + name[1] + ": " + reason.get().getValue());
+            System.err.println("\nexcused by " + reason.get().getKey() + "\n" + line);
         } else {
             failures.put(test.getUniqueId(), line);
             System.err.println("FAILED  " + line);

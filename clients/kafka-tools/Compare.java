@@ -25,7 +25,7 @@ import org.apache.kafka.common.utils.Exit;
 ///
 /// A command is `TOOL ARGUMENT...` as in Kafka's bin folder. `'...'` keeps blanks together, `@TEXT`
 /// is a file with this text, `<TEXT` is what the tool reads (`\n` ends a line). Behind ` ## ` stands
-/// why the outputs differ.
+/// why the outputs differ. Only a reason that begins with `refused:` excuses another exit code.
 final class Compare {
     private static final String TOOLS = "org.apache.kafka.tools.";
     private static final long LIMIT_MS = 60_000;
@@ -112,7 +112,9 @@ final class Compare {
             List<String> kafka = run(parts[0].strip(), args[2]);
             List<String> varve = run(parts[0].strip(), args[1]);
             boolean equal = kafka.equals(varve);
-            if (equal == (parts.length == 1)) {
+            boolean endsAlike = kafka.getLast().equals(varve.getLast());
+            boolean excused = parts.length == 2 && (endsAlike || parts[1].startsWith("refused:"));
+            if (equal ? parts.length == 1 : excused) {
                 same += equal ? 1 : 0;
                 known += equal ? 0 : 1;
                 if (!equal) {

@@ -5,7 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /// Compares two answers field by field. Ids that each broker makes up must stand for the same thing
@@ -57,50 +59,55 @@ final class Answers {
         return list instanceof List<?> items ? (List<Map<String, Object>>) items : List.of();
     }
 
-    /// A line for each field that differs: `path kafka=... varve=...`.
-    List<String> compare(Object kafka, Object varve) {
-        List<String> differences = new ArrayList<>();
-        compare("", "", kafka, varve, differences);
+    /// The entries of both answers in which something differs.
+    ///
+    /// @param topic the name of their topic, or Kafka's id of it; null outside of topics
+    record Place(String path, Object topic, Map<?, ?> kafka, Map<?, ?> varve) {}
+
+    /// @param line `path kafka=... varve=...`, or `path only kafka: ...`
+    /// @param item the item of a list that only one of them has, else null
+    record Difference(String line, Place place, Object item) {}
+
+    List<Difference> compare(Object kafka, Object varve) {
+        List<Difference> differences = new ArrayList<>();
+        compare(new Place("", null, Map.of(), Map.of()), "", kafka, varve, differences);
         return differences;
     }
 
-    private void compare(String path, String name, Object kafka, Object varve, List<String> found) {
+    private void compare(Place at, String name, Object kafka, Object varve, List<Difference> found) {
         if (kafka instanceof Map<?, ?> fields && varve instanceof Map<?, ?> others) {
             boolean isError = fields.get("error_code") instanceof Short code && code != 0;
-            for (Object each : fields.keySet()) {
+            Object topic = at.topic() != null ? at.topic() : topicOf(fields);
+            Set<Object> names = new LinkedHashSet<>(fields.keySet());
+            names.addAll(others.keySet());
+            for (Object each : names) {
                 if (isError && each.toString().endsWith("message")) {
                     continue; // people read it
-                }
-                if (each.equals("last_stable_offset")
-                        && fields.get(each) instanceof Long stable
-                        && fields.get("log_start_offset") instanceof Long start
-                        && stable < start) {
-                    continue; // Kafka still names a transaction whose records were deleted
                 }
                 if (each.equals("offset") && isTombstone(fields)) {
                     continue;
                 }
-                compare(
-                        path + "." + each,
-                        each.toString(),
-                        fields.get(each),
-                        others.get(each),
-                        found);
-            }
-            for (Object each : others.keySet()) {
-                if (!fields.containsKey(each)) {
-                    compare(path + "." + each, each.toString(), null, others.get(each), found);
-                }
+                Place inner = new Place(at.path() + "." + each, topic, fields, others);
+                compare(inner, each.toString(), fields.get(each), others.get(each), found);
             }
         } else if (kafka instanceof List<?> items && varve instanceof List<?> others) {
-            compareLists(path, name, items, others, found);
+            compareLists(at, name, items, others, found);
         } else if (!same(name, kafka, varve)) {
-            found.add(path + " kafka=" + brief(kafka) + " varve=" + brief(varve));
+            String line = at.path() + " kafka=" + brief(kafka) + " varve=" + brief(varve);
+            found.add(new Difference(line, at, null));
         }
     }
 
+    private static Object topicOf(Map<?, ?> fields) {
+        return Stream.of("name", "topic", "topic_id")
+                .map(fields::get)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
     private void compareLists(
-            String path, String name, List<?> kafka, List<?> varve, List<String> found) {
+            Place at, String name, List<?> kafka, List<?> varve, List<Difference> found) {
         Map<String, List<Object>> left = byName(kafka, false);
         Map<String, List<Object>> right = byName(varve, true);
         left.forEach((key, items) -> {
@@ -111,15 +118,15 @@ final class Answers {
             }
             for (int i = 0; i < items.size(); i++) {
                 if (i < others.size()) {
-                    compare(path, name, items.get(i), others.get(i), found);
+                    compare(at, name, items.get(i), others.get(i), found);
                 } else {
-                    found.add(path + " only kafka: " + key);
+                    found.add(new Difference(at.path() + " only kafka: " + key, at, items.get(i)));
                 }
             }
         });
         right.forEach((key, items) -> {
             for (int i = left.getOrDefault(key, List.of()).size(); i < items.size(); i++) {
-                found.add(path + " only varve: " + key);
+                found.add(new Difference(at.path() + " only varve: " + key, at, items.get(i)));
             }
         });
     }

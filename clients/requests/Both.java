@@ -2,12 +2,12 @@
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -31,43 +31,41 @@ final class Both {
                     Errors.NOT_COORDINATOR.code(),
                     Errors.CONCURRENT_TRANSACTIONS.code());
 
-    /// A pattern over differences, why they are right, and how often it was met.
-    record Known(Pattern pattern, String reason, int[] count) {}
-
     /// Answers of the two, and in what they differ.
     record Outcome(Object kafka, Object varve, List<String> differences) {}
 
     private final Wire kafka;
     private final Wire varve;
     private final Answers answers;
+    private final Facts facts;
     private final List<Known> known;
 
-    Both(Wire kafka, Wire varve, Answers answers, List<Known> known) {
+    Both(Wire kafka, Wire varve, Answers answers, Facts facts, List<Known> known) {
         this.kafka = kafka;
         this.varve = varve;
         this.answers = answers;
+        this.facts = facts;
         this.known = known;
     }
 
     /// A line for each difference that is not known.
-    private List<String> compare(ApiKeys key, short version, Object kafkas, Object varves) {
-        String end = kafka.isCut() ? " cut" : "";
-        return answers.compare(kafkas, varves).stream()
-                .map(difference -> key + " v" + version + " " + difference + end)
-                .filter(line -> known.stream().noneMatch(each -> matches(each, line)))
-                .toList();
-    }
-
-    private static boolean matches(Known known, String line) {
-        boolean matches = known.pattern().matcher(line).find();
-        known.count()[0] += matches ? 1 : 0;
-        return matches;
+    private List<String> compare(Facts.Asked asked, short version, Object kafkas, Object varves) {
+        List<String> unknown = new ArrayList<>();
+        for (Answers.Difference difference : answers.compare(kafkas, varves)) {
+            String line = asked.key() + " v" + version + " " + difference.line();
+            Set<Fact> around = facts.of(asked, difference, kafka.isCut());
+            if (known.stream().noneMatch(each -> each.excuses(line, around))) {
+                unknown.add(line);
+            }
+        }
+        return unknown;
     }
 
     /// Asks again while one of them says that it needs a moment, or while a reader could see later
     /// what is there already.
     Outcome ask(ApiKeys key, short version, Struct toKafka, Struct toVarve, int cut)
             throws IOException, InterruptedException {
+        Facts.Asked asked = new Facts.Asked(key, toKafka, System.currentTimeMillis());
         kafka.send(key, version, toKafka, cut);
         varve.send(key, version, toVarve, cut);
         Outcome first =
@@ -76,7 +74,7 @@ final class Both {
                         : answered(key, version);
         Object kafkas = first.kafka();
         Object varves = first.varve();
-        List<String> differences = compare(key, version, kafkas, varves);
+        List<String> differences = compare(asked, version, kafkas, varves);
         boolean isRead = isRead(key, toKafka);
         for (int attempt = 0; attempt < ATTEMPTS && !differences.isEmpty(); attempt++) {
             boolean again = comeAgain(kafkas);
@@ -91,7 +89,7 @@ final class Both {
             if (isRead || varveAgain) {
                 varves = askAgain(varve, key, version, toVarve, cut, varves);
             }
-            differences = compare(key, version, kafkas, varves);
+            differences = compare(asked, version, kafkas, varves);
         }
         return new Outcome(kafkas, varves, differences);
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -11,7 +10,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -39,8 +37,8 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 ///
 ///     Differential DIFFERENCES VARVE KAFKA [COUNT] [SEED]
 ///
-/// DIFFERENCES has a line for each known difference: `PATTERN ## reason`. Exits 1 when there are
-/// others, and prints the requests that show them.
+/// DIFFERENCES has a line for each known difference: see [Known]. Exits 1 when there are
+/// others, and prints the requests that show them. Lines that excused nothing are printed as unused.
 final class Differential {
     private static final int REBALANCE_MS = 1_000;
     private static final int CHANGE_ATTEMPTS = 10_000;
@@ -74,11 +72,12 @@ final class Differential {
 
     private final Twins twins = new Twins();
     private final Requests.Seen seen = new Requests.Seen();
+    private final Facts facts = new Facts(seen);
     private final Wire varve;
     private final Wire kafka;
     private final Both both;
 
-    private final List<Both.Known> known;
+    private final List<Known> known;
 
     /// As both brokers described them last.
     private List<Map<String, Object>> topics = List.of();
@@ -88,7 +87,7 @@ final class Differential {
 
     private int marks;
 
-    private Differential(List<Both.Known> known, Wire varve, Wire kafka) {
+    private Differential(List<Known> known, Wire varve, Wire kafka) {
         this.known = known;
         this.varve = varve;
         this.kafka = kafka;
@@ -97,17 +96,12 @@ final class Differential {
                         kafka,
                         varve,
                         new Answers(twins, seen.startMs, kafka.port(), varve.port(), seen.over),
+                        facts,
                         known);
     }
 
     public static void main(String[] args) throws Exception {
-        List<Both.Known> known = new ArrayList<>();
-        for (String line : Files.readAllLines(Path.of(args[0]))) {
-            if (!line.isBlank() && !line.startsWith("#")) {
-                String[] parts = line.split(" ## ", 2);
-                known.add(new Both.Known(Pattern.compile(parts[0].strip()), parts[1], new int[1]));
-            }
-        }
+        List<Known> known = Known.read(Path.of(args[0]));
         int count = args.length > 3 ? Integer.parseInt(args[3]) : 3_000;
         long seed = args.length > 4 ? Long.parseLong(args[4]) : System.nanoTime() % 1_000_000;
         System.out.printf("%d requests, seed %d%n", count, seed);
@@ -177,10 +171,7 @@ final class Differential {
             }
         }
         System.out.println("\nasked: " + asked);
-        known.stream()
-                .filter(each -> each.count()[0] > 0)
-                .forEach(each ->
-                        System.out.printf("known  %6d  %s%n", each.count()[0], each.reason()));
+        known.stream().map(Known::report).sorted().forEach(System.out::println);
         unknown.forEach((line, times) -> System.out.printf("DIFFERS %5d  %s%n", times, line));
         System.out.printf(
                 "%d requests, %d unknown differences, seed %d%n", count, unknown.size(), seed);
@@ -463,6 +454,7 @@ final class Differential {
                 }
             }
             case DELETE_RECORDS -> {
+                facts.deleted(answer);
                 for (Object each : request.getArray("topics")) {
                     seen.shortened.add(((Struct) each).getString("name"));
                 }
