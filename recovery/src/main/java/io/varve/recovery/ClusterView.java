@@ -12,9 +12,17 @@ import org.jspecify.annotations.Nullable;
 /// A running cluster as its clients see it. Calls block.
 public interface ClusterView {
     /// A topic's partition count and own settings.
-    record TopicView(int partitions, Map<String, String> configs) {
+    ///
+    /// @param effective its settings with their defaults
+    record TopicView(int partitions, Map<String, String> configs, Map<String, String> effective) {
         public TopicView {
             configs = Map.copyOf(configs);
+            effective = Map.copyOf(effective);
+        }
+
+        /// Of a cluster that does not tell its defaults.
+        public TopicView(int partitions, Map<String, String> configs) {
+            this(partitions, configs, configs);
         }
     }
 
@@ -34,6 +42,9 @@ public interface ClusterView {
 
     /// A record's header.
     record HeaderView(String name, @Nullable ByteBuffer value) {}
+
+    /// The time by which retention counts.
+    long nowMs();
 
     /// All topics by name, internal ones included.
     Map<String, TopicView> topics() throws IOException;

@@ -47,11 +47,13 @@ final class FirstShards {
     }
 
     /// @param data all partitions but the metadata's
+    /// @param settings further records of the metadata
     /// @return by number, without a gap
     List<ShardPlan> plan(
             List<TopicPlan> topics,
             Optional<PartitionPlan> metadata,
             List<PartitionPlan> data,
+            List<byte[]> settings,
             int firstEpoch) {
         TreeMap<Integer, ShardHistory> known = new TreeMap<>();
         history.shards().forEach(shard -> known.put(shard.shard().shard(), shard));
@@ -66,7 +68,8 @@ final class FirstShards {
             List<byte[]> records = List.of();
             if (number == ShardId.METADATA_SHARD) {
                 metadata.ifPresent(own::add);
-                records = metadataRecords(topics, firstEpoch);
+                records = new ArrayList<>(metadataRecords(topics, firstEpoch));
+                records.addAll(settings);
             }
             data.stream().filter(plan -> assembly.shardOf(plan.id()) == shard).forEach(own::add);
             own.sort(Comparator.comparing(PartitionPlan::id));
@@ -116,6 +119,7 @@ final class FirstShards {
                     ShardTable.isRow(config)
                             || DrainedBrokers.isRecord(config)
                             || PartitionMove.isRecord(config)
+                            || RestoredSettings.replaces(config)
                             || Tick.isRecord(config);
             default -> false;
         };

@@ -193,9 +193,11 @@ public final class RecoveryPlanner {
             List<GroupPlan> groups = groups(history, topics);
             List<PartitionPlan> data = new ArrayList<>(deleted);
             topics.forEach(topic -> data.addAll(topic.partitions()));
+            List<byte[]> settings =
+                    RestoredSettings.records(store, history.metadata().image(), topics);
             List<ShardPlan> shards =
                     new FirstShards(history, assembly, decisions, offsetGap)
-                            .plan(topics, metadataPlan, data, firstEpoch);
+                            .plan(topics, metadataPlan, data, settings, firstEpoch);
             return new RecoveryPlan(
                     lineage.identity().clusterId(),
                     lineage.source(),

@@ -75,12 +75,14 @@ public final class RecoveryVerify {
         Optional<RecoveryPlan> restored = cut.isPresent() ? restored(cut.get()) : Optional.empty();
         RecoveryPlan plan = restored.orElse(now);
         Map<String, TopicView> there = cluster.topics();
+        RetentionVerify retention = new RetentionVerify(store, cluster, plan);
         for (TopicPlan topic : plan.topics()) {
             TopicView view = there.get(topic.name());
             if (view == null) {
                 add(What.TOPIC, topic.name(), "topic is missing: topic=" + topic.name());
             } else {
                 verify(topic, view);
+                mismatches.addAll(retention.of(topic, view));
             }
         }
         for (GroupPlan group : plan.groups()) {

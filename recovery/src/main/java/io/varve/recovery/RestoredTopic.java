@@ -54,6 +54,11 @@ public record RestoredTopic(
         partitions = List.copyOf(partitions);
     }
 
+    /// The same records, to be opened with other settings.
+    public RestoredTopic withConfigs(SortedMap<String, String> others) {
+        return new RestoredTopic(name, id, generation, fromName, fromId, others, partitions);
+    }
+
     public long records() {
         return partitions.stream().mapToLong(Partition::records).sum();
     }

@@ -4,6 +4,7 @@ package io.varve.recovery;
 import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.checkpoint.ShardCheckpoint.ClosedPartition;
+import io.varve.manifest.metadata.ClusterSettings;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import java.time.Instant;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
 /// Finds topics in a bucket, whether they are alive or were deleted and are not gone yet. Reads,
@@ -80,6 +82,7 @@ public final class TopicPlanner {
         private final TreeMap<Uuid, Life> lives = new TreeMap<>();
         private Optional<PartitionPlan> metadata = Optional.empty();
         private @Nullable List<Uuid> deletions;
+        private ClusterSettings settings = ClusterSettings.of(MetadataImage.EMPTY); // until read
 
         Planning(ObjectStore store, Lineage lineage) {
             this.store = store;
@@ -100,6 +103,7 @@ public final class TopicPlanner {
                     new TickChoice(store, BucketSurvey.read(store, lineage), true)
                             .read(false, findings);
             histories.addAll(history.shards());
+            settings = ClusterSettings.of(history.metadata().image());
             TopicAssembly assembly = history.assemble(store, findings);
             metadata = assembly.metadata();
             assembly.topics().forEach(topic -> alive.put(topic.name(), topic));
@@ -136,7 +140,8 @@ public final class TopicPlanner {
                         false,
                         Optional.empty(),
                         findings.stream().filter(finding -> isOf(finding, topic)).toList(),
-                        namesakes(topic));
+                        namesakes(topic),
+                        settings);
             }
             return deleted(find(wanted));
         }
@@ -215,7 +220,7 @@ public final class TopicPlanner {
                                     .filter(finding -> isDeletedOf(finding, life))
                                     .toList());
             all.addAll(topic.findings());
-            return new TopicSource(plan, true, life.deletedAt(), all, namesakes(plan));
+            return new TopicSource(plan, true, life.deletedAt(), all, namesakes(plan), settings);
         }
 
         private static boolean isDeletedOf(Finding finding, Life life) {

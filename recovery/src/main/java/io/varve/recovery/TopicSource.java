@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.recovery;
 
+import io.varve.manifest.metadata.ClusterSettings;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -15,12 +16,14 @@ import java.util.Optional;
 /// @param deleted whether its topic was deleted
 /// @param findings what is not as it should be, of this topic
 /// @param namesakes the other deleted topics of this name, the one deleted last first
+/// @param settings of the cluster that it comes from
 public record TopicSource(
         TopicPlan topic,
         boolean deleted,
         Optional<Instant> deletedAt,
         List<Finding> findings,
-        List<Namesake> namesakes) {
+        List<Namesake> namesakes,
+        ClusterSettings settings) {
     /// A deleted topic of the same name.
     ///
     /// @param fullName `NAME.ID`

@@ -157,6 +157,15 @@ class RecoveryVerifyTest {
     }
 
     @Test
+    void restoredRecordsMayBeGoneOnlyWhenTheOldRetentionIsOver() throws Exception {
+        cluster.start = 3;
+        assertThat(mismatches()).containsExactly(What.START_OFFSET, What.START_OFFSET);
+
+        cluster.nowMs = clock.millis();
+        assertThat(mismatches()).isEmpty();
+    }
+
+    @Test
     void changedRecordIsNamedByItsOffset() throws Exception {
         List<ClusterView.RecordView> records = cluster.recordsOf("orders-1");
         ClusterView.RecordView third = records.get(2);
@@ -218,9 +227,16 @@ class RecoveryVerifyTest {
         final Map<String, List<RecordView>> records = new HashMap<>();
         long committed;
         long extraEnd;
+        long start;
+        long nowMs;
 
         List<RecordView> recordsOf(String partition) {
             return Optional.ofNullable(records.get(partition)).orElseThrow();
+        }
+
+        @Override
+        public long nowMs() {
+            return nowMs;
         }
 
         @Override
@@ -230,7 +246,7 @@ class RecoveryVerifyTest {
 
         @Override
         public long startOffset(String topic, int partition) {
-            return 0;
+            return topic.equals("orders") ? start : 0;
         }
 
         @Override

@@ -156,6 +156,11 @@ class TransactionVerifyTest {
         }
 
         @Override
+        public long nowMs() {
+            return 0;
+        }
+
+        @Override
         public Map<String, TopicView> topics() {
             Map<String, TopicView> topics = new HashMap<>();
             for (TopicPlan topic : plan.topics()) {

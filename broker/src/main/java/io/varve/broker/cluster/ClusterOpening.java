@@ -7,6 +7,8 @@ import io.varve.manifest.generation.ClusterFiles;
 import io.varve.manifest.generation.ClusterIdentity;
 import io.varve.manifest.generation.Cut;
 import io.varve.manifest.generation.GenerationClaim;
+import io.varve.manifest.metadata.ClusterSettings;
+import io.varve.manifest.metadata.RestoredMetadata;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import java.time.InstantSource;
@@ -69,7 +71,9 @@ public final class ClusterOpening {
     /// What of the configuration goes into the identity.
     ///
     /// @param dataShards shards besides the metadata shard, for a cluster that is founded now
-    public record BrokerPlace(int nodeId, String listeners, int dataShards) {}
+    /// @param mayOpenProtected whether it may serve a restored cluster that had an authorizer
+    public record BrokerPlace(
+            int nodeId, String listeners, int dataShards, boolean mayOpenProtected) {}
 
     /// What the broker is.
     ///
@@ -196,6 +200,8 @@ public final class ClusterOpening {
             int generation = ClusterFiles.newestGeneration(store).orElse(1);
             Optional<ShardId> metadata = turns.next(clusterId, generation);
             if (metadata.isPresent()) {
+                Optional<Cut> cut = ClusterFiles.cut(store, generation);
+                requireAuthorizer(cut);
                 DirectoryIdentity identity =
                         newIdentity(clusterId, generation, false, List.of(metadata.get()));
                 directory.format(identity);
@@ -205,11 +211,26 @@ public final class ClusterOpening {
                         generation,
                         place.nodeId(),
                         store.url());
-                return new Opened(identity, ClusterFiles.cut(store, generation));
+                return new Opened(identity, cut);
             }
             if (turns.over()) {
                 throw refused(clusterId, generation, turns.why());
             }
+        }
+    }
+
+    /// Before the directory is formatted and the bucket is told: a refusal changes nothing.
+    private void requireAuthorizer(Optional<Cut> cut)
+            throws ObjectStoreException, BrokerStartException {
+        if (cut.isPresent()
+                && !place.mayOpenProtected()
+                && ClusterSettings.of(RestoredMetadata.read(store, cut.get())).hadAuthorizer()) {
+            throw new BrokerStartException(
+                    "the restored cluster had an authorizer and this broker has none, so every client could do everything: archive.bucket="
+                            + store.url()
+                            + "; start from the file that `varve recover config --bucket "
+                            + store.url()
+                            + "` prints, or set recover.without.authorizer=true (VARVE_RECOVER_WITHOUT_AUTHORIZER=true) to open it to all");
         }
     }
 
@@ -240,6 +261,7 @@ public final class ClusterOpening {
         }
         String clusterId =
                 ClusterFiles.identity(store).orElseThrow(this::withoutIdentity).clusterId();
+        requireAuthorizer(cut);
         List<ShardId> shards =
                 cut.get().shards().stream().map(Cut.ShardCut::to).distinct().toList();
         return foundWith(newIdentity(clusterId, generation, true, shards), cut);

@@ -177,6 +177,11 @@ public record BrokerConfig(
         }
     }
 
+    /// Whether this broker may serve a restored cluster that had an authorizer.
+    public boolean mayOpenProtected() {
+        return authorization.enabled() || values.flag(BrokerKeys.RECOVER_OPEN);
+    }
+
     /// The first Kafka listener: what a broker calls itself by.
     public Endpoint firstAdvertised() {
         return listeners.advertised().getFirst();

@@ -47,6 +47,7 @@ public final class BrokerKeys {
     static final String HTTP_LISTENER = "http.listener";
     static final String HTTP_ANONYMOUS = "http.anonymous";
     static final String FIRST_USERS = "first.users.file";
+    static final String RECOVER_OPEN = "recover.without.authorizer";
     static final String SHARDS = "shards.per.broker";
     static final String LOG_FILE_BYTES = "log.file.bytes";
     static final String ARCHIVE_BUCKET = "archive.bucket";
@@ -211,6 +212,14 @@ public final class BrokerKeys {
                 null,
                 null,
                 "File with the users that a cluster gets while it has none; varve user create --to-file writes it.");
+        own(
+                keys,
+                WORKS,
+                RECOVER_OPEN,
+                BOOLEAN,
+                false,
+                null,
+                "Lets a broker without an authorizer open a restored cluster that had one: every client may then do everything.");
     }
 
     private static void hotTier(SortedMap<String, BrokerKey> keys) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.config;
 
+import io.varve.manifest.metadata.RetentionLimits;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -8,6 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
@@ -23,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// defaults.
 ///
 /// Overrides are what is stored with a topic: texts by canonical name. A value is taken from the
-/// topic, else from the broker configs that were altered, else from the broker's file, else it is
-/// the key's default. Immutable.
+/// topic, else from the broker configs that were altered, else from the broker's file, else from
+/// the cluster that this one was restored from, else it is the key's default. Immutable.
 public final class TopicConfigs {
     /// A segment object is one PUT.
     static final long SEGMENT_BYTES_MAX = 512L << 20;
@@ -285,8 +288,39 @@ public final class TopicConfigs {
                                 ConfigSource.STATIC_BROKER_CONFIG));
             }
         }
-        found.add(defaultOf(key));
+        ConfigDescription.Synonym standard = defaultOf(key);
+        String inherited = dynamic.inherited().get(key.name());
+        if (inherited != null && !inherited.equals(standard.value())) {
+            found.add(
+                    new ConfigDescription.Synonym(
+                            standard.name(),
+                            withinLimit(key, inherited),
+                            ConfigSource.STATIC_BROKER_CONFIG));
+        }
+        found.add(standard);
         return found;
+    }
+
+    /// The lost brokers may have had room for larger batches than this one has.
+    private String withinLimit(BrokerKey key, String text) {
+        return key.name().equals(TopicKeys.MAX_MESSAGE_BYTES)
+                ? Long.toString(Math.min(maxMessageBytesLimit, Long.parseLong(text)))
+                : text;
+    }
+
+    /// By topic key: what a topic gets that sets nothing. Only keys that have an effect and take
+    /// their default from a broker key.
+    public SortedMap<String, String> defaults(DynamicDefaults dynamic) {
+        SortedMap<String, String> defaults = new TreeMap<>();
+        for (BrokerKey key : TopicKeys.all().values()) {
+            String value = effective(key.name(), Map.of(), dynamic);
+            if (value != null
+                    && key.status() == KeyStatus.WORKS
+                    && !TopicKeys.defaultsFrom(key.name()).isEmpty()) {
+                defaults.put(key.name(), RetentionLimits.plain(key.name(), value));
+            }
+        }
+        return defaults;
     }
 
     private static void addDynamic(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.config;
 
+import io.varve.manifest.metadata.RetentionLimits;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.compress.Compression;
@@ -40,4 +41,15 @@ public record TopicPolicy(
         long maxCompactionLagMs,
         double minCleanableRatio,
         int minInsyncReplicas,
-        boolean archivePaused) {}
+        boolean archivePaused) {
+
+    /// How much retention and compaction leave alone.
+    public RetentionLimits limits() {
+        long none = RetentionLimits.NONE;
+        return new RetentionLimits(
+                delete ? retentionMs.orElse(none) : none,
+                delete ? retentionBytes.orElse(none) : none,
+                compact ? minCompactionLagMs : none,
+                compact ? deleteRetentionMs : none);
+    }
+}

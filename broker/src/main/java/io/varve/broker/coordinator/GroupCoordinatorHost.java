@@ -75,7 +75,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
         service =
                 KafkaCoordinator.build(
                         config.node().nodeId(),
-                        config.coordinators(),
+                        new RestoredGroupConfig(config.coordinators(), metadata, ports.clock()),
                         topic.writer(),
                         topic.loader(),
                         metrics,

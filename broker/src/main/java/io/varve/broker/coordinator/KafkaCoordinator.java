@@ -3,7 +3,6 @@ package io.varve.broker.coordinator;
 
 import com.yammer.metrics.core.MetricsRegistry;
 import java.util.Optional;
-import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.utils.Time;
@@ -25,13 +24,13 @@ final class KafkaCoordinator {
     /// @param authorizer decides which topics a subscription by pattern may match
     static GroupCoordinatorService build(
             int nodeId,
-            AbstractConfig config,
+            GroupCoordinatorConfig config,
             PartitionWriter writer,
             CoordinatorLoader<CoordinatorRecord> loader,
             Metrics metrics,
             Optional<Plugin<Authorizer>> authorizer,
             ShareParts shares) {
-        return new GroupCoordinatorService.Builder(nodeId, new GroupCoordinatorConfig(config))
+        return new GroupCoordinatorService.Builder(nodeId, config)
                 .withTime(Time.SYSTEM)
                 .withTimer(new SleepingTimer("group-timer"))
                 .withLoader(loader)

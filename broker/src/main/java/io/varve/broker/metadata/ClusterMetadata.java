@@ -4,6 +4,7 @@ package io.varve.broker.metadata;
 import io.varve.broker.config.DynamicDefaults;
 import io.varve.broker.state.ShardListener;
 import io.varve.manifest.PartitionId;
+import io.varve.manifest.metadata.ClusterSettings;
 import io.varve.manifest.metadata.MetadataFold;
 import io.varve.manifest.metadata.PartitionMove;
 import io.varve.manifest.metadata.ShardDirectories;
@@ -250,7 +251,8 @@ public final class ClusterMetadata {
                                 new ConfigResource(
                                         ConfigResource.Type.BROKER, String.valueOf(nodeId))),
                 image.configs()
-                        .configMapForResource(new ConfigResource(ConfigResource.Type.BROKER, "")));
+                        .configMapForResource(new ConfigResource(ConfigResource.Type.BROKER, "")),
+                ClusterSettings.inherited(image.configs()));
     }
 
     /// Where a partition is; empty for one that does not exist.

@@ -6,6 +6,7 @@ import io.varve.broker.config.TopicConfigs;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.metadata.PartitionMove;
 import io.varve.manifest.metadata.RestoredRow;
+import io.varve.manifest.metadata.RetentionGuard;
 import io.varve.manifest.metadata.ShardDirectories;
 import io.varve.manifest.metadata.ShardRow;
 import io.varve.manifest.metadata.ShardTable;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -170,6 +172,16 @@ final class TopicPlans {
                             .get(partition)
                             .record(new PartitionId(topic.id(), partition)));
         }
+        topic.guard()
+                .ifPresent(guard ->
+                        records.add(
+                                // The configs that were checked, not those that came in the guard.
+                                new RetentionGuard(
+                                                guard.oldestMs(),
+                                                guard.before(),
+                                                new TreeMap<>(configs.value().get()),
+                                                OptionalLong.empty())
+                                        .record(topic.id())));
         records.addAll(
                 topicRecords(
                         topic.name(),
@@ -551,6 +563,7 @@ final class TopicPlans {
             } else {
                 records.add(Records.of(new RemoveTopicRecord().setTopicId(topic.id())));
                 records.addAll(RestoredRow.forgotten(image.configs(), topic.id()));
+                records.addAll(RetentionGuard.forgotten(image.configs(), topic.id()));
                 results.add(TopicResult.done(topic.name(), topic.id()));
             }
         }

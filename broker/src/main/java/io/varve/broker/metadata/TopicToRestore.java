@@ -7,17 +7,20 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.manifest.metadata.RestoredRow;
+import io.varve.manifest.metadata.RetentionGuard;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
 /// A topic whose records are in the bucket already, and that is to be made known. Immutable.
 ///
 /// As JSON: `{"name", "topicId", "generation", "replicationFactor", "configs": {}, "partitions":
-/// ["baseEpoch=… …", …]}`; a partition is told as [RestoredRow#toLine()] does.
+/// ["baseEpoch=… …", …], "retentionGuard": "oldest=… …"}`; partitions and the guard, which may be
+/// missing, are told as [RestoredRow#toLine()] and [RetentionGuard#toLine()] do.
 ///
 /// @param generation for which its manifests were written
 /// @param replicationFactor -1: the broker's default
@@ -28,7 +31,8 @@ public record TopicToRestore(
         int generation,
         short replicationFactor,
         Map<String, String> configs,
-        List<RestoredRow> partitions) {
+        List<RestoredRow> partitions,
+        Optional<RetentionGuard> guard) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     public TopicToRestore {
@@ -54,6 +58,7 @@ public record TopicToRestore(
         configs.forEach(own::put);
         ArrayNode rows = node.putArray("partitions");
         partitions.forEach(row -> rows.add(row.toLine()));
+        guard.ifPresent(known -> node.put("retentionGuard", known.toLine()));
         try {
             return JSON.writeValueAsBytes(node);
         } catch (JsonProcessingException e) {
@@ -84,6 +89,8 @@ public record TopicToRestore(
                 node.path("generation").asInt(),
                 (short) node.path("replicationFactor").asInt(-1),
                 configs,
-                partitions);
+                partitions,
+                Optional.ofNullable(node.path("retentionGuard").textValue())
+                        .map(RetentionGuard::fromLine));
     }
 }

@@ -28,6 +28,7 @@ import io.varve.broker.cluster.RaftPlace;
 import io.varve.broker.cluster.RunningCluster;
 import io.varve.broker.cluster.SeedSearch;
 import io.varve.broker.cluster.SeedWatch;
+import io.varve.broker.cluster.SettingsArchiving;
 import io.varve.broker.cluster.ShardFolders;
 import io.varve.broker.cluster.ShardHosting;
 import io.varve.broker.cluster.ShardLeaving;
@@ -52,6 +53,8 @@ import io.varve.broker.http.AdminHttp;
 import io.varve.broker.http.AdminRoutes;
 import io.varve.broker.http.AdminView.ClusterInfo;
 import io.varve.broker.http.HttpGate;
+import io.varve.broker.http.RetentionRoutes;
+import io.varve.broker.http.Route;
 import io.varve.broker.metadata.BrokerIdentity;
 import io.varve.broker.metadata.ClusterMetadata;
 import io.varve.broker.metadata.Controller;
@@ -61,6 +64,7 @@ import io.varve.broker.metadata.FirstUsers;
 import io.varve.broker.metadata.PartitionMoves;
 import io.varve.broker.metadata.ProducerIds;
 import io.varve.broker.metadata.SelfBalance;
+import io.varve.broker.metadata.SettingsChanges;
 import io.varve.broker.metadata.ShardMetadataLog;
 import io.varve.broker.metadata.TokenChanges;
 import io.varve.broker.metadata.TopicPolicies;
@@ -74,6 +78,7 @@ import io.varve.broker.peers.ControllerLink;
 import io.varve.broker.peers.Hello;
 import io.varve.broker.peers.MetadataCopies;
 import io.varve.broker.peers.PeerView;
+import io.varve.broker.peers.SettingsCalls;
 import io.varve.broker.peers.ShardCalls;
 import io.varve.broker.peers.ShardLeaders;
 import io.varve.broker.peers.ShardLink;
@@ -103,6 +108,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -158,6 +164,7 @@ public final class Broker implements AutoCloseable {
     private final PeerClient peers;
     private final PeerForwarding forwarding;
     private final ControllerLink link;
+    private final SettingsCalls settingsCalls;
     private final ShardRuntimes runtimes;
     private final LeaderDuties duties;
     private final ClusterRaft raft;
@@ -256,7 +263,8 @@ public final class Broker implements AutoCloseable {
                         new BrokerPlace(
                                 nodeId,
                                 addresses,
-                                config.node().seeds().size() <= 1 ? config.hotTier().shards() : 0),
+                                config.node().seeds().size() <= 1 ? config.hotTier().shards() : 0,
+                                config.mayOpenProtected()),
                         seeds,
                         running,
                         clock);
@@ -348,6 +356,7 @@ public final class Broker implements AutoCloseable {
         link = new ControllerLink(controller, view, peers);
         forwarding = new PeerForwarding(controller::active);
         forwarding.through(link);
+        settingsCalls = new SettingsCalls(new SettingsChanges(controller), link);
         duties =
                 new LeaderDuties(
                         nodeId,
@@ -499,6 +508,7 @@ public final class Broker implements AutoCloseable {
         handlers.putAll(coordinators.transactions().handlers());
         handlers.putAll(coordinators.shares().handlers());
         handlers.putAll(raft.handler());
+        handlers.putAll(settingsCalls.handlers());
         handlers.putAll(MetadataCopies.handler(metadata));
         return handlers;
     }
@@ -568,10 +578,14 @@ public final class Broker implements AutoCloseable {
                         new BrokerDrains(link, view, peers, states),
                         loops,
                         ticks);
+        List<Route> routes =
+                new ArrayList<>(
+                        AdminRoutes.of(admin, metrics.registry(), this::notReady, pressure::state));
+        routes.addAll(new RetentionRoutes(metadata, policies, settingsCalls, clock).routes());
         try {
             return AdminHttp.start(
                     new InetSocketAddress(address.host(), address.port()),
-                    AdminRoutes.of(admin, metrics.registry(), this::notReady, pressure::state),
+                    routes,
                     new HttpGate(
                             users,
                             httpSecurity,
@@ -729,6 +743,16 @@ public final class Broker implements AutoCloseable {
         loops.step("disk-pressure", pressure::step);
         loops.repeat("reconcile", RECONCILE_INTERVAL, this::reconcile);
         loops.step("membership", membership::step);
+        loops.step(
+                "settings",
+                new SettingsArchiving(
+                                config,
+                                metadata,
+                                membership::registered,
+                                new SettingsChanges(controller),
+                                settingsCalls,
+                                clock)
+                        ::step);
         loops.step("leader-duties", duties::step);
         loops.step("ticks", ticks::step);
         loops.repeat(

@@ -16,7 +16,8 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 
 /// What topics' configurations ask of the archiver. A topic that is not in the metadata (any more)
-/// keeps everything: its objects go by its deletion, never by retention. Thread-safe.
+/// keeps everything: its objects go by its deletion, never by retention. So does a topic on
+/// retention hold. Thread-safe.
 record TopicArchivePolicies(
         ClusterMetadata metadata, TopicPolicies topics, BrokerConfig.Archive defaults)
         implements ArchivePolicies {
@@ -29,7 +30,10 @@ record TopicArchivePolicies(
 
     @Override
     public Policy of(PartitionId partition) {
-        Optional<TopicImage> topic = metadata.topic(partition.topicId());
+        // One image for everything: a hold must not be judged by other configs than are applied.
+        MetadataImage image = metadata.image();
+        Optional<TopicImage> topic =
+                Optional.ofNullable(image.topics().getTopic(partition.topicId()));
         if (topic.isEmpty()) {
             return new Policy(
                     OptionalLong.empty(),
@@ -39,15 +43,16 @@ record TopicArchivePolicies(
                     false,
                     false);
         }
-        TopicPolicy policy = topics.policy(topic.get().name());
+        TopicPolicy policy = topics.policy(image, topic.get().name());
+        boolean held = topics.isHeld(image, topic.get());
         return new Policy(
                 policy.retentionMs(),
                 policy.retentionBytes(),
                 policy.segmentBytes(),
                 defaults.segmentAgeMs(),
                 policy.archivePaused(),
-                policy.delete(),
-                policy.compact()
+                policy.delete() && !held,
+                policy.compact() && !held
                         ? new Compaction(
                                 policy.deleteRetentionMs(),
                                 policy.minCompactionLagMs(),

@@ -120,7 +120,8 @@ class RestoreTopicTest {
                                 20,
                                 new ManifestRef(GENERATION, 2),
                                 List.of(new EpochStart(3, 4), new EpochStart(6, 11))),
-                        new RestoredRow(1, 0, 0, ManifestRef.NONE, List.of())));
+                        new RestoredRow(1, 0, 0, ManifestRef.NONE, List.of())),
+                Optional.empty());
     }
 
     private static Errors answer(Controller controller, TopicToRestore topic, boolean check) {

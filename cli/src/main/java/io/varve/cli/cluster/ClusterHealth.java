@@ -17,6 +17,7 @@ import io.varve.cli.shell.ClusterAccess;
 import io.varve.cli.shell.CommandFailure;
 import io.varve.cli.shell.ExitCode;
 import io.varve.cli.shell.Output;
+import io.varve.cli.shell.RetentionHolds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +44,7 @@ final class ClusterHealth implements Callable<Integer> {
     ///   be stopped yet
     /// @param notArchived shards whose new records the bucket has not taken for a minute
     /// @param diskFull brokers that refuse producers because of it
+    /// @param retentionHeld restored topics whose retention waits for the operator
     /// @param problems one line each, what and where
     record Health(
             boolean healthy,
@@ -56,6 +58,7 @@ final class ClusterHealth implements Callable<Integer> {
             List<Integer> notArchived,
             List<Integer> draining,
             List<FailingJob> failingJobs,
+            List<String> retentionHeld,
             List<String> problems) {}
 
     @Override
@@ -67,7 +70,8 @@ final class ClusterHealth implements Callable<Integer> {
                         cluster.silentBrokers(),
                         disks(brokers),
                         archives(brokers),
-                        failingJobs(brokers));
+                        failingJobs(brokers),
+                        RetentionHolds.of(brokers));
         output.print(health, text(health));
         return health.healthy() ? ExitCode.DONE : ExitCode.BAD_NEWS;
     }
@@ -121,7 +125,8 @@ final class ClusterHealth implements Callable<Integer> {
             List<String> silent,
             SortedMap<Integer, DiskState> disks,
             List<ShardStatus> archives,
-            List<FailingJob> failingJobs) {
+            List<FailingJob> failingJobs,
+            SortedMap<String, List<String>> held) {
         List<String> problems = new ArrayList<>();
         silent.forEach(broker -> problems.add("broker does not answer: " + broker));
         if (state.controllerId() < 0) {
@@ -171,6 +176,15 @@ final class ClusterHealth implements Callable<Integer> {
             }
         }
         failingJobs.forEach(job -> problems.add(failing(job)));
+        held.forEach((topic, reasons) ->
+                problems.add(
+                        "retention is on hold since a restore: topic="
+                                + topic
+                                + ", "
+                                + String.join("; ", reasons)
+                                + "; `varve recover resume-retention "
+                                + topic
+                                + "` lets it delete"));
         return new Health(
                 problems.isEmpty(),
                 state.controllerId(),
@@ -186,6 +200,7 @@ final class ClusterHealth implements Callable<Integer> {
                         .map(BrokerState::nodeId)
                         .toList(),
                 failingJobs,
+                List.copyOf(held.keySet()),
                 problems);
     }
 

@@ -26,6 +26,7 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.jspecify.annotations.Nullable;
 
 /// A cluster through Kafka's clients. One iterator of records is alive at a time: the next one ends
 /// it. Owner: one command.
@@ -76,7 +77,9 @@ final class KafkaClusterView implements ClusterView, AutoCloseable {
                 topics.put(
                         name,
                         new TopicView(
-                                topic.partitions().size(), own(configs.get(resource(name))))));
+                                topic.partitions().size(),
+                                values(configs.get(resource(name)), true),
+                                values(configs.get(resource(name)), false))));
         return topics;
     }
 
@@ -84,16 +87,21 @@ final class KafkaClusterView implements ClusterView, AutoCloseable {
         return new ConfigResource(ConfigResource.Type.TOPIC, topic);
     }
 
-    private static Map<String, String> own(@org.jspecify.annotations.Nullable Config config) {
-        Map<String, String> own = new HashMap<>();
+    private static Map<String, String> values(@Nullable Config config, boolean ownOnly) {
+        Map<String, String> values = new HashMap<>();
         if (config != null) {
             for (ConfigEntry entry : config.entries()) {
-                if (entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
-                    own.put(entry.name(), String.valueOf(entry.value()));
+                if (!ownOnly || entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
+                    values.put(entry.name(), String.valueOf(entry.value()));
                 }
             }
         }
-        return own;
+        return values;
+    }
+
+    @Override
+    public long nowMs() {
+        return System.currentTimeMillis();
     }
 
     @Override

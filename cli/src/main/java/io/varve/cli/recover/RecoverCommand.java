@@ -16,7 +16,13 @@ import picocli.CommandLine.Spec;
             "  varve recover plan --cluster --bucket file:///var/lib/varve/bucket",
             "  varve recover run --cluster --bucket file:///var/lib/varve/bucket"
         },
-        subcommands = {RecoverPlan.class, RecoverRun.class, RecoverVerify.class})
+        subcommands = {
+            RecoverPlan.class,
+            RecoverRun.class,
+            RecoverConfig.class,
+            RecoverVerify.class,
+            ResumeRetention.class
+        })
 public final class RecoverCommand implements Runnable {
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli

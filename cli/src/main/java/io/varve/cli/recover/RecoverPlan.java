@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.cli.recover;
 
+import io.varve.broker.config.ArchivedSettings;
+import io.varve.cli.server.LoadedConfig;
 import io.varve.cli.shell.BucketAccess;
 import io.varve.cli.shell.CommandFailure;
 import io.varve.cli.shell.ExitCode;
@@ -9,14 +11,20 @@ import io.varve.manifest.VersionTooNewException;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.recovery.RecoveryException;
+import io.varve.recovery.RecoveryPlan;
 import io.varve.recovery.RecoveryPlanner;
+import io.varve.recovery.RestoredSettings;
 import io.varve.recovery.TopicPlanner;
 import io.varve.recovery.TopicSource;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /// `varve recover plan`
 @Command(
@@ -40,24 +48,36 @@ final class RecoverPlan implements Callable<Integer> {
     @Mixin private final OffsetGap offsetGap = new OffsetGap();
     @Mixin private final IgnoreTicks ignoreTicks = new IgnoreTicks();
 
+    @Option(
+            names = "--config",
+            description =
+                    "the file of the brokers that will serve it: its topic defaults count in what retention would delete",
+            paramLabel = "FILE")
+    private @Nullable Path config;
+
     @Override
     public Integer call() throws CommandFailure {
         long gap = offsetGap.offsets();
         if (ignoreTicks.given() && !scope.topics().isEmpty()) {
             throw new CommandFailure("--ignore-ticks goes with --cluster only");
         }
+        Map<String, String> newFile =
+                config == null
+                        ? Map.of()
+                        : ArchivedSettings.namedDefaults(LoadedConfig.ofFile(config));
         try (ObjectStore store = bucket.open()) {
             if (!scope.topics().isEmpty()) {
                 List<TopicSource> sources = TopicPlanner.plan(store, scope.topics());
                 sources.forEach(source -> Namesakes.say(output, source));
                 TopicPlanView plan = TopicPlanView.of(bucket.url(), sources);
-                output.print(plan, plan.text());
+                RetentionView.ofTopics(store, sources, newFile)
+                        .printBehind(output, plan, plan.text());
                 return plan.lost().isEmpty() ? ExitCode.DONE : ExitCode.BAD_NEWS;
             }
-            PlanView plan =
-                    PlanView.of(
-                            bucket.url(), RecoveryPlanner.plan(store, gap, ignoreTicks.given()));
-            output.print(plan, ReportText.plan(plan));
+            RecoveryPlan planned = RecoveryPlanner.plan(store, gap, ignoreTicks.given());
+            PlanView plan = PlanView.of(bucket.url(), planned);
+            RetentionView.ofCluster(store, RestoredSettings.of(planned), planned.topics(), newFile)
+                    .printBehind(output, plan, ReportText.plan(plan));
             return plan.lost().isEmpty() ? ExitCode.DONE : ExitCode.BAD_NEWS;
         } catch (RecoveryException | VersionTooNewException e) {
             throw new CommandFailure(e.getMessage() + ": --bucket=" + bucket.url(), e);

@@ -139,7 +139,7 @@ final class RecoverRun implements Callable<Integer> {
                                             output::say)
                                     .measure(report.topics());
             RunView view = RunView.of(report, rto);
-            output.print(view, view.text());
+            RetentionView.ofRun(store, report).printBehind(output, view, view.text());
             boolean withoutSome =
                     acceptLoss
                             && report.notes().stream()

@@ -14,6 +14,7 @@ import io.varve.objectstore.ObjectStore;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.RecoveryRun.Progress;
 import io.varve.recovery.RestoredTopic;
+import io.varve.recovery.RetentionGuards;
 import io.varve.recovery.TopicRestore;
 import io.varve.recovery.TopicSource;
 import java.io.IOException;
@@ -70,6 +71,11 @@ final class TopicRecovery {
                             + cluster.clusterId()
                             + "; give --target-bucket");
         }
+        ImportedSettings settings = ImportedSettings.askedOf(broker);
+        progress.done(
+                settings.forecast(source, topics.stream().map(Wanted::source).toList())
+                        .text()
+                        .strip());
         for (Wanted wanted : topics) {
             List<RestoredRow> empty =
                     wanted.source().topic().partitions().stream()
@@ -81,8 +87,9 @@ final class TopicRecovery {
                             Uuid.randomUuid(),
                             cluster.generation(),
                             (short) -1,
-                            wanted.source().topic().configs(),
-                            empty),
+                            settings.configs(wanted.source()),
+                            empty,
+                            Optional.empty()),
                     true);
         }
     }
@@ -118,7 +125,8 @@ final class TopicRecovery {
                                 InstantSource.system(),
                                 new SecureRandom(),
                                 progress)
-                        .run(wanted.source(), wanted.name(), Uuid.randomUuid());
+                        .run(wanted.source(), wanted.name(), Uuid.randomUuid())
+                        .withConfigs(ImportedSettings.askedOf(broker).configs(wanted.source()));
         tell(
                 new TopicToRestore(
                         written.name(),
@@ -134,7 +142,9 @@ final class TopicRecovery {
                                                 partition.endOffset(),
                                                 partition.manifest(),
                                                 partition.epochs()))
-                                .toList()),
+                                .toList(),
+                        RetentionGuards.of(
+                                source, wanted.source().settings(), wanted.source().topic())),
                 false);
         progress.done("open: topic=" + written.name() + ", id=" + written.id());
         return written;

@@ -6,6 +6,7 @@ import io.varve.broker.config.ConfigSources;
 import io.varve.broker.config.InvalidConfigException;
 import io.varve.cli.logging.ProcessLogging;
 import io.varve.cli.shell.CommandFailure;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,8 +14,18 @@ import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
 /// A broker's configuration, or one failure that lists everything that is wrong with it. Stateless.
-final class LoadedConfig {
+public final class LoadedConfig {
     private LoadedConfig() {}
+
+    /// What a broker would make of a file, with this environment.
+    public static BrokerConfig ofFile(Path file) throws CommandFailure {
+        ConfigSources sources = ServerConfigFile.sources(file);
+        try {
+            return BrokerConfig.load(sources);
+        } catch (InvalidConfigException e) {
+            throw failure(sources, e);
+        }
+    }
 
     /// For a broker that starts now. From here on this process logs; first what has no effect.
     static BrokerConfig ofStart(ConfigSources sources, Map<String, String> environment)

@@ -18,6 +18,10 @@ final class ServerConfigFile {
     private Path file = Path.of("");
 
     ConfigSources sources() {
+        return sources(file);
+    }
+
+    static ConfigSources sources(Path file) {
         return new ConfigSources(
                 "",
                 Map.of(),

@@ -42,7 +42,8 @@ class ClusterJsonTest {
                         List.of(),
                         ROOM,
                         List.of(archive(2_000, null), archive(90_000, null)),
-                        List.of());
+                        List.of(),
+                        new TreeMap<>());
 
         assertThat(health.healthy()).isTrue();
         assertThat(health.problems()).isEmpty();
@@ -60,7 +61,8 @@ class ClusterJsonTest {
                                         1, new DiskState(DiskState.Refused.some, 1_000, 100),
                                         2, new DiskState(DiskState.Refused.all, 1_000, 0))),
                         List.of(),
-                        List.of());
+                        List.of(),
+                        new TreeMap<>());
 
         assertThat(health.healthy()).isFalse();
         assertThat(health.diskFull()).containsExactly(1, 2);
@@ -91,7 +93,8 @@ class ClusterJsonTest {
                         List.of(),
                         ROOM,
                         List.of(archive(90_000, "put: connection refused")),
-                        List.of());
+                        List.of(),
+                        new TreeMap<>());
 
         assertThat(health.healthy()).isFalse();
         assertThat(health.notArchived()).containsExactly(1);
@@ -105,7 +108,8 @@ class ClusterJsonTest {
                                         List.of(),
                                         ROOM,
                                         List.of(archive(5_000, "put: 503")),
-                                        List.of())
+                                        List.of(),
+                                        new TreeMap<>())
                                 .healthy())
                 .isTrue();
     }
@@ -120,7 +124,8 @@ class ClusterJsonTest {
                         List.of(),
                         List.of(
                                 new FailingJob("segmenter", 1, 3, true, "bad size"),
-                                new FailingJob("reconcile", 2, null, false, "bug")));
+                                new FailingJob("reconcile", 2, null, false, "bug")),
+                        new TreeMap<>());
 
         assertThat(health.healthy()).isFalse();
         assertThat(health.problems())
@@ -147,7 +152,8 @@ class ClusterJsonTest {
                         List.of("broker=1: connection refused: a:9092"),
                         ROOM,
                         List.of(),
-                        List.of());
+                        List.of(),
+                        new TreeMap<>());
 
         assertThat(health.healthy()).isFalse();
         assertThat(health.brokersAlive()).isZero();
@@ -167,7 +173,8 @@ class ClusterJsonTest {
                         List.of(),
                         ROOM,
                         List.of(),
-                        List.of());
+                        List.of(),
+                        new TreeMap<>());
 
         assertThat(health.healthy()).isTrue();
         assertThat(health.draining()).containsExactly(2);
