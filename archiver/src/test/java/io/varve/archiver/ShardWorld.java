@@ -44,6 +44,7 @@ final class ShardWorld {
     final ArchiveContext context;
     Policy policy =
             new Policy(OptionalLong.empty(), OptionalLong.empty(), 1 << 20, 3_600_000, false, true);
+    boolean restoresToTicks;
     Leader leader;
     ShardJobs jobs;
 
@@ -85,7 +86,20 @@ final class ShardWorld {
     }
 
     private ShardJobs newJobs() {
-        return new ShardJobs(context, leader, partition -> policy);
+        return new ShardJobs(
+                context,
+                leader,
+                new ArchivePolicies() {
+                    @Override
+                    public Policy of(PartitionId partition) {
+                        return policy;
+                    }
+
+                    @Override
+                    public boolean restoresToTicks() {
+                        return restoresToTicks;
+                    }
+                });
     }
 
     /// The archiver is gone; the next leader starts with what the bucket says.

@@ -26,7 +26,7 @@ import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue;
 import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue.PartitionsSchema;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
-/// A bucket without cuts, with one transactional producer. Partition `n` of `orders` is in shard `n
+/// A bucket with one transactional producer. Partition `n` of `orders` is in shard `n
 /// + 1`; the coordinator shares shard 1 with partition 0. [#OFFSETS] stands for a partition of
 ///   `__consumer_offsets` in shard 4.
 ///

@@ -198,6 +198,51 @@ class ShardWriterTest {
                 .isInstanceOf(CommandOutcome.Refused.class);
     }
 
+    @Test
+    void whatArrivesDuringAPauseComesAfterTheBarrier() {
+        assertThat(get(writer.pause(7, Duration.ofSeconds(1)))).isTrue();
+        AppendTicket waiting = append(TestBatches.plain(1));
+        assertThat(get(writer.hold(Set.of()))).as("the writer has seen it").isTrue();
+
+        CompletableFuture<CommandOutcome> barrier = resume(7);
+        get(waiting.assigned());
+        raft.commit(0);
+
+        assertThat(get(barrier)).isEqualTo(new CommandOutcome.Applied(1));
+        assertThat(raft.frames.getFirst().table().slices().getFirst())
+                .isEqualTo(new CommandSlice(new ShardCommand.Barrier(7)));
+    }
+
+    @Test
+    void aPauseEndsByItselfAndThenGivesNoBarrier() {
+        assertThat(get(writer.pause(7, Duration.ofSeconds(1)))).isTrue();
+        AppendTicket waiting = append(TestBatches.plain(1));
+
+        nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+        get(waiting.assigned());
+
+        assertThat(get(resume(7))).isInstanceOf(CommandOutcome.Refused.class);
+    }
+
+    @Test
+    void aPauseOfAnotherTickOrLeadershipGivesNoBarrier() {
+        assertThat(get(writer.pause(7, Duration.ofSeconds(1)))).isTrue();
+        assertThat(get(resume(8))).isInstanceOf(CommandOutcome.Refused.class);
+
+        raft.role = new RaftRole(3, true, true, Optional.empty());
+        writer.roleMayHaveChanged();
+
+        assertThat(get(resume(7))).isInstanceOf(CommandOutcome.Refused.class);
+    }
+
+    private CompletableFuture<CommandOutcome> resume(long tick) {
+        Pending.Command barrier =
+                new Pending.Command(
+                        new ShardCommand.Barrier(tick), new CompletableFuture<>(), Long.MAX_VALUE);
+        writer.resume(tick, barrier);
+        return barrier.done();
+    }
+
     private CompletableFuture<CommandOutcome> letGo() {
         Pending.Command closing =
                 new Pending.Command(
