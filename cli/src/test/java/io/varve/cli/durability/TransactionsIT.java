@@ -4,6 +4,7 @@ package io.varve.cli.durability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -11,6 +12,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -93,7 +96,7 @@ class TransactionsIT {
                 "transactions: committed=" + committed + ", " + faults + ", sim.seed=" + seed);
         assertThat(committed).isGreaterThan(PRODUCERS);
 
-        restoreWithOneOpen();
+        restoreWithOneOpen(random);
 
         assertThat(history()).as("after the restore").isEqualTo(seen);
     }
@@ -102,8 +105,10 @@ class TransactionsIT {
         return CommittedHistory.read(cluster.kafka(), "orders", PARTITIONS);
     }
 
-    /// Loses everything but the bucket while a transaction is open. Its producer is fenced then.
-    private void restoreWithOneOpen() throws Exception {
+    /// Loses everything but the bucket while a transaction is open, whose producer is fenced then.
+    /// Others are written to another topic until the brokers die, and are not flushed.
+    private void restoreWithOneOpen(SplittableRandom random) throws Exception {
+        Cluster.createTopic(cluster.kafka(), "payments", PARTITIONS);
         var _ =
                 Cluster.json(
                         "archive",
@@ -123,7 +128,22 @@ class TransactionsIT {
             var _ = old.send(new ProducerRecord<>("orders", 0, null, "open"));
             old.flush();
             Cluster.flush(cluster.kafka());
-            cluster.kill();
+            SteadyTransactions steady =
+                    new SteadyTransactions(cluster.kafka(), "payments", PARTITIONS);
+            try (steady) {
+                Awaitility.await().atMost(RECOVER_LIMIT).until(() -> steady.commits() > 2);
+                KillLoopIT.waitMs(PAUSE_MS_MAX + random.nextInt(PAUSE_MS_MAX));
+                cluster.kill();
+            }
+            JsonNode plan =
+                    Cluster.json(
+                            "recover",
+                            "plan",
+                            "--cluster",
+                            "--bucket",
+                            cluster.bucketUrl(),
+                            "-o",
+                            "json");
             for (int id = 1; id <= BROKERS; id++) {
                 Folders.deleteAll(cluster.node(id).data());
             }
@@ -140,6 +160,9 @@ class TransactionsIT {
                             "--force");
             assertThat(recovered.exitCode()).as(recovered.err() + recovered.out()).isZero();
             cluster.start();
+            steady.checkRestored(
+                    CommittedHistory.read(cluster.kafka(), "payments", PARTITIONS),
+                    Instant.parse(plan.path("restoredUntil").asText()));
 
             assertThatThrownBy(
                             () -> {

@@ -11,6 +11,7 @@ import io.varve.cli.faults.client.WholeRead;
 import io.varve.cli.faults.disk.Strace;
 import io.varve.cli.faults.history.History;
 import io.varve.cli.faults.history.LogChecks;
+import io.varve.cli.faults.history.LossChecks;
 import io.varve.cli.faults.history.ProgressChecks;
 import io.varve.cli.faults.history.ReaderChecks;
 import io.varve.cli.faults.history.Violation.Kind;
@@ -164,7 +165,7 @@ final class Trial {
         }
         check(history, log, committed);
         complaints.addAll(brokers.flushArchive());
-        brokers.ids().forEach(brokers::kill);
+        Disaster.strike(stage);
         audit(stage);
         stage.say("all brokers dead, disks lost: restoring from the bucket");
         restore(stage, log, committed);
@@ -260,54 +261,50 @@ final class Trial {
         ProgressChecks.neverBack(events, found);
     }
 
-    /// The bucket by itself: nothing may be wrong with it, down to its bytes.
-    private void audit(Stage stage) throws Exception {
-        Ended audited =
+    /// Runs a command on the bucket; one that fails is a violation.
+    ///
+    /// @return its output, when it succeeded
+    private Optional<String> onBucket(Stage stage, String command) throws Exception {
+        List<String> arguments = new ArrayList<>(List.of(command.split(" ", -1)));
+        arguments.addAll(List.of("--bucket", stage.bucket().url()));
+        Ended ended =
                 Program.run(
                         folder,
                         stage.bucket().environment(),
                         RECOVER.multipliedBy(PATIENCE),
-                        "audit",
-                        "--bucket",
-                        stage.bucket().url(),
-                        "--level",
-                        "bytes",
-                        "-o",
-                        "json");
-        if (audited.exitCode() != 0) {
+                        arguments.toArray(String[]::new));
+        if (ended.exitCode() != 0) {
             found.add(
                     Kind.BUCKET,
-                    "audit ended with "
-                            + audited.exitCode()
+                    command
+                            + " ended with "
+                            + ended.exitCode()
                             + ": "
-                            + audited.out()
-                            + audited.said());
+                            + ended.out()
+                            + ended.said());
+            return Optional.empty();
         }
+        return Optional.of(ended.out());
     }
 
-    /// Everything again from the bucket alone, as it was.
+    /// The bucket by itself: nothing may be wrong with it, down to its bytes.
+    private void audit(Stage stage) throws Exception {
+        var _ = onBucket(stage, "audit --level bytes -o json");
+    }
+
+    /// From the bucket alone: all that was flushed, and of the rest what the plan says.
+    ///
+    /// @param log, committed as they were at the flush
     private void restore(
             Stage stage, WholeLog log, Map<String, Map<TopicPartition, Long>> committed)
             throws Exception {
-        Ended recovered =
-                Program.run(
-                        folder,
-                        stage.bucket().environment(),
-                        RECOVER.multipliedBy(PATIENCE),
-                        "recover",
-                        "run",
-                        "--cluster",
-                        "--bucket",
-                        stage.bucket().url(),
-                        "--yes",
-                        "--force");
-        if (recovered.exitCode() != 0) {
-            found.add(
-                    Kind.BUCKET,
-                    "recover ended with " + recovered.exitCode() + ": " + recovered.said());
+        Optional<String> plan = onBucket(stage, "recover plan --cluster -o json");
+        if (plan.isEmpty() || onBucket(stage, "recover run --cluster --yes --force").isEmpty()) {
             return;
         }
         History history = stage.history();
+        LossChecks.Promise promise = Disaster.promise(plan.get(), "orders", history);
+        figures.put("plannedLossMs", promise.lossMax().toMillis());
         int brokers = restoredOnto();
         figures.put("restoredOnto", (long) brokers);
         try (Brokers restored =
@@ -318,8 +315,9 @@ final class Trial {
                     WholeRead.of("restored", restored.bootstrap(), ORDERS, records, history);
             figures.put("restored", again.count());
             LogChecks.shape(history.events(), again, found);
-            LogChecks.acknowledged(history.events(), again, found);
-            LogChecks.same(log, again, false, found);
+            LossChecks.restored(history.events(), again, promise, found);
+            figures.put("lossMs", LossChecks.loss(history.events(), again).toMillis());
+            LogChecks.same(again, log, true, found);
             LogChecks.oneValue(history.events(), List.of(log, again), found);
             Map<String, Map<TopicPartition, Long>> groups =
                     Clients.committed(restored.bootstrap(), committed.keySet());

@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +22,7 @@ public final class History implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final long beganNs = System.nanoTime();
+    private final Instant began = Instant.now();
     private final BufferedWriter file;
     private final List<Event> events = new ArrayList<>();
 
@@ -34,6 +37,11 @@ public final class History implements AutoCloseable {
     /// Since it began.
     public long nowNs() {
         return System.nanoTime() - beganNs;
+    }
+
+    /// A time of this machine's clock, as [#nowNs] counts.
+    public long nsAt(Instant time) {
+        return Duration.between(began, time).toNanos();
     }
 
     public void add(Event event) {

@@ -37,7 +37,9 @@ public record Violation(Kind kind, String what) {
         /// A client met an error that no fault excuses.
         CLIENT,
         /// The bucket does not hold what it must, or more.
-        BUCKET
+        BUCKET,
+        /// The plan of a restore promised more than came back.
+        PLAN
     }
 
     @Override
