@@ -61,7 +61,7 @@ def produce(clients, cluster, records, partitions=8, **load):
     """As fast as the brokers take it, or at a rate."""
     with topic(clients, cluster, partitions) as at, cost(cluster, records) as figures:
         answer = clients.run("produce", **at, records=records, **(load or FAST))
-        figures |= {"MB/s": mb_s(answer, records), "p50 ms": answer["p50"], "p99 ms": answer["p99"]}
+        figures |= {"MB/s": mb_s(answer, records), "p50 ms": answer["p50"], "p99 ms": answer["p99"], "p99.9 ms": answer["p999"]}
     return figures
 
 

@@ -301,10 +301,11 @@ public final class Load {
         Arrays.sort(latencies);
         return String.format(
                 Locale.ROOT,
-                "seconds=%.4f p50=%.3f p99=%.3f failed=%d",
+                "seconds=%.4f p50=%.3f p99=%.3f p999=%.3f failed=%d",
                 elapsedNs / 1e9,
                 latencies[latencies.length / 2] / 1e6,
                 latencies[(int) (latencies.length * 0.99)] / 1e6,
+                latencies[(int) (latencies.length * 0.999)] / 1e6,
                 failed);
     }
 

@@ -262,7 +262,7 @@ public final class Controller implements AutoCloseable {
     }
 
     private void deleteEmpty(List<Integer> shards) {
-        if (!shards.isEmpty()) {
+        if (!shards.isEmpty() && EmptyShards.areMovesInTick(ports.metadata().image())) {
             LOG.info("shards that carry nothing are deleted: shards={}", shards);
             var _ =
                     queue.submit(

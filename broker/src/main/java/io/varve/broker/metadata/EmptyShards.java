@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.metadata;
 
+import io.varve.manifest.ShardId;
 import io.varve.manifest.metadata.PartitionMove;
 import io.varve.manifest.metadata.ShardRow;
 import io.varve.manifest.metadata.ShardTable;
+import io.varve.manifest.metadata.Tick;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -74,6 +76,17 @@ final class EmptyShards {
             gone.forEach(shard -> records.add(ShardTable.removal(shard)));
         }
         return records;
+    }
+
+    /// A restore to a tick from before a move needs the shard that the partitions left.
+    static boolean areMovesInTick(MetadataImage image) {
+        return Tick.of(image.configs())
+                .map(tick ->
+                        tick.ends().keySet().stream()
+                                .map(ShardId::shard)
+                                .toList()
+                                .containsAll(used(image)))
+                .orElse(true);
     }
 
     /// Shards are alike when they have as many replicas and the same preferred leader: of those,
