@@ -21,8 +21,10 @@ import io.varve.recovery.Finding.Severity;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the manifest version with which one partition is restored: the newest of this generation
@@ -31,10 +33,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An older version is taken only if journals hold all that it lacks. Owner: one thread.
 final class ManifestChoice {
+    private static final Comparator<ManifestRef> BY_AGE =
+            Comparator.comparingInt(ManifestRef::generation)
+                    .thenComparingLong(ManifestRef::version);
+
     /// How far a manifest may reach beyond what the shard's journals say of the partition.
     enum Reach {
         /// There is no tick: whatever segments hold comes back.
         ALL,
+        /// As `ALL`, for the metadata of a cluster with ticks.
+        NEWEST,
         /// Later segments count if they hold only plain records.
         PLAIN_RECORDS,
         NO_FURTHER
@@ -74,8 +82,41 @@ final class ManifestChoice {
     }
 
     Chosen choose(int generation) throws ObjectStoreException {
+        return choose(candidates(generation));
+    }
+
+    /// For a copy that has a manifest and lacks its newest segments: a version from before them.
+    ///
+    /// @param missing findings about segments
+    /// @return empty when a segment that is there is as new as a missing one: that is damage
+    Optional<Chosen> chooseWithout(int generation, List<Finding> missing)
+            throws ObjectStoreException {
+        Optional<ManifestRef> first = madeFor(missing.stream().map(Finding::key)).min(BY_AGE);
+        Stream<String> there =
+                WholeObjects.list(store, BucketKeys.segmentPrefix(known.topicName(), known.id()))
+                        .stream()
+                        .map(ObjectInfo::key);
+        if (first.isEmpty()
+                || madeFor(there).anyMatch(ref -> BY_AGE.compare(ref, first.get()) >= 0)) {
+            return Optional.empty();
+        }
+        damaged.addAll(missing);
+        return Optional.of(choose(candidates(generation).headSet(first.get(), false)));
+    }
+
+    private static Stream<ManifestRef> madeFor(Stream<String> keys) {
+        return keys.map(BucketKeys::parse)
+                .flatMap(name ->
+                        name instanceof ObjectName.Segment segment
+                                ? Stream.of(
+                                        new ManifestRef(
+                                                segment.generation(), segment.madeForVersion()))
+                                : Stream.empty());
+    }
+
+    private Chosen choose(NavigableSet<ManifestRef> candidates) throws ObjectStoreException {
         PartitionManifest ahead = null;
-        for (ManifestRef ref : candidates(generation).descendingSet()) {
+        for (ManifestRef ref : candidates.descendingSet()) {
             PartitionManifest manifest = read(ref).orElse(null);
             if (manifest == null) {
                 continue;
@@ -137,10 +178,7 @@ final class ManifestChoice {
     }
 
     private TreeSet<ManifestRef> candidates(int generation) throws ObjectStoreException {
-        TreeSet<ManifestRef> refs =
-                new TreeSet<>(
-                        Comparator.comparingInt(ManifestRef::generation)
-                                .thenComparingLong(ManifestRef::version));
+        TreeSet<ManifestRef> refs = new TreeSet<>(BY_AGE);
         String prefix = BucketKeys.manifestPrefix(known.topicName(), known.id(), generation);
         for (ObjectInfo object : WholeObjects.list(store, prefix)) {
             if (BucketKeys.parse(object.key()) instanceof ObjectName.Manifest name) {
@@ -175,7 +213,7 @@ final class ManifestChoice {
     }
 
     private boolean isAhead(PartitionManifest manifest) throws ObjectStoreException {
-        return reach != Reach.ALL
+        return (reach == Reach.PLAIN_RECORDS || reach == Reach.NO_FURTHER)
                 && (manifest.logStart() > known.logStart() || endsAhead(manifest));
     }
 

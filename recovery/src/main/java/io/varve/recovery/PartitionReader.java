@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /// Brings together what a shard knows of a partition and what its manifest says, and checks that
 /// manifest and journals leave no offset out. Thread-safe.
@@ -44,7 +45,11 @@ final class PartitionReader {
     }
 
     /// A partition and what is wrong with it.
-    record Outcome(PartitionPlan plan, List<Finding> findings) {}
+    record Outcome(PartitionPlan plan, List<Finding> findings) {
+        List<Finding> lost() {
+            return findings.stream().filter(Finding::isLoss).toList();
+        }
+    }
 
     /// @param named sections of this partition, in the order in which they were written
     /// @param leftOut offsets that earlier restores left unused
@@ -55,9 +60,21 @@ final class PartitionReader {
             List<Gap> leftOut,
             Reach reach)
             throws ObjectStoreException {
-        ManifestChoice.Chosen chosen =
-                new ManifestChoice(store, spare, ledger, named, leftOut, reach)
-                        .choose(sourceGeneration);
+        Supplier<ManifestChoice> choice =
+                () -> new ManifestChoice(store, spare, ledger, named, leftOut, reach);
+        Outcome newest = read(choice.get().choose(sourceGeneration), origin, leftOut, reach);
+        if (reach == Reach.ALL || newest.lost().isEmpty()) {
+            return newest;
+        }
+        Optional<ManifestChoice.Chosen> older =
+                choice.get().chooseWithout(sourceGeneration, newest.lost());
+        Outcome other = older.isPresent() ? read(older.get(), origin, leftOut, reach) : newest;
+        return other.lost().isEmpty() ? other : newest;
+    }
+
+    private Outcome read(
+            ManifestChoice.Chosen chosen, Origin origin, List<Gap> leftOut, Reach reach)
+            throws ObjectStoreException {
         List<Finding> findings = new ArrayList<>(chosen.findings());
         Optional<PartitionManifest> manifest = chosen.manifest();
         List<JournalPart> sections = chosen.sections();

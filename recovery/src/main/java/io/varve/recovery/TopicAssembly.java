@@ -117,8 +117,11 @@ final class TopicAssembly {
     }
 
     private Reach reach(ShardHistory shard, PartitionLedger ledger) {
-        if (history.tick() == null || shard.shard().isMetadata()) {
+        if (history.tick() == null) {
             return Reach.ALL;
+        }
+        if (shard.shard().isMetadata()) {
+            return Reach.NEWEST;
         }
         return shard.stopped().containsKey(ledger.id()) || !ledger.openTransactions().isEmpty()
                 ? Reach.NO_FURTHER

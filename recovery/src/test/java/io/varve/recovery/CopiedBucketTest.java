@@ -79,6 +79,15 @@ class CopiedBucketTest {
     }
 
     @Test
+    void withSegmentsOlderThanTheirManifestsTheJournalsGiveEverything() throws Exception {
+        copy(key -> key.contains("/segments/"));
+        live();
+        copy(key -> !key.contains("/segments/"));
+
+        Restored.matches(copy, RecoveryPlanner.plan(copy), bucket);
+    }
+
+    @Test
     void withOlderShardsPlainSegmentsComeBackAndANewTopicIsNamed() throws Exception {
         copy(key -> !key.startsWith("topics/"));
         bucket.createTopic("newer", 1, Map.of());

@@ -215,9 +215,9 @@ class FarBucketIT {
             long late = Collections.max(diskBytes.subList(3 * quarter, diskBytes.size()));
             assertThat(late).as("bytes on disk").isLessThan(early + early / 2);
         }
-        // the metadata shard has a few journals too
+        // Ticks come a twentieth sooner than the interval; each has a journal in the metadata too.
         assertThat(requests.of("PUT journal"))
-                .isLessThanOrEqualTo((long) (1_000 * seconds / INTERVAL_MS) + 100);
+                .isLessThanOrEqualTo(2 * (long) (1_000 * seconds / (0.95 * INTERVAL_MS)) + 100);
         long rounds = (long) seconds / SEGMENT_AGE_SECONDS + 1;
         assertThat(requests.of("PUT segments")).isPositive().isLessThan(PARTITIONS * rounds + 1);
         assertThat(requests.of("PUT manifest")).isLessThan(PARTITIONS * (rounds + 1) + 1);
