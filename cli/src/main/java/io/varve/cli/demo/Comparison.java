@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -46,11 +47,15 @@ final class Comparison {
         /// one that was acknowledged. What another partition kept does not shorten it.
         long lostMs(Truth truth) {
             long last = truth.lastAcknowledgedMs();
+            return last - oldestLostMs().orElse(last);
+        }
+
+        /// When the oldest record that is lost was acknowledged.
+        OptionalLong oldestLostMs() {
             return lost.values().stream()
                     .flatMap(records -> records.values().stream())
-                    .mapToLong(record -> last - record.acknowledgedAtMs())
-                    .max()
-                    .orElse(0);
+                    .mapToLong(Acknowledged::acknowledgedAtMs)
+                    .min();
         }
     }
 

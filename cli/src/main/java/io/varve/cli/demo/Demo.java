@@ -9,6 +9,7 @@ import io.varve.cli.shell.BrokerHttp;
 import io.varve.cli.shell.CommandFailure;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,10 @@ final class Demo implements AutoCloseable {
                     new NewTopic(ORDERS, 3, (short) DemoCluster.BROKERS)
                             .configs(Map.of("max.message.bytes", "900000")),
                     new NewTopic(EVENTS, 2, (short) DemoCluster.BROKERS)
-                            .configs(Map.of("local.retention.ms", "1000")));
+                            .configs(Map.of("local.retention.ms", "1000")),
+                    pipelineTopic(Pipeline.REQUESTS),
+                    pipelineTopic(Pipeline.DEBITS),
+                    pipelineTopic(Pipeline.CREDITS));
     private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
 
     /// What the architecture promises: the interval, and as much again for a journal that was on
@@ -44,6 +48,7 @@ final class Demo implements AutoCloseable {
     private static final long LOSS_MS_MAX = 10_000;
 
     private static final int RECORDS_PER_SECOND = 40;
+    private static final Duration BOOKED_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration FREED_TIMEOUT = Duration.ofSeconds(20);
 
@@ -52,10 +57,13 @@ final class Demo implements AutoCloseable {
     private final Truth truth = new Truth();
     private final List<Writer> writers = new ArrayList<>();
     private @Nullable Writer steady;
+    private @Nullable Pipeline pipeline;
+    private Optional<Promises> promises = Optional.empty();
+    private long booked;
     private long killedAtMs;
     private long restoreStartNs;
     private Optional<Comparison.Result> restored = Optional.empty();
-    private DemoReport.Rpo lost = new DemoReport.Rpo(0, 0);
+    private DemoReport.Rpo lost = new DemoReport.Rpo(0, 0, 0);
 
     /// @param cluster closed with the demo
     Demo(DemoCluster cluster, long seed) {
@@ -63,23 +71,39 @@ final class Demo implements AutoCloseable {
         this.random = new SplittableRandom(seed);
     }
 
-    Truth truth() {
-        return truth;
-    }
-
     /// What `--secure` adds.
     Optional<Safeguards> safeguards() {
         return cluster.safeguards();
     }
 
-    static List<TopicPartition> partitions() {
+    private static NewTopic pipelineTopic(String name) {
+        return new NewTopic(name, Pipeline.PARTITIONS, (short) DemoCluster.BROKERS)
+                .configs(Map.of());
+    }
+
+    static List<String> topicNames() {
+        return TOPICS.stream().map(NewTopic::name).toList();
+    }
+
+    private static List<TopicPartition> partitionsOf(String... topics) {
         List<TopicPartition> partitions = new ArrayList<>();
         for (NewTopic topic : TOPICS) {
-            for (int partition = 0; partition < topic.numPartitions(); partition++) {
-                partitions.add(new TopicPartition(topic.name(), partition));
+            if (List.of(topics).contains(topic.name())) {
+                for (int partition = 0; partition < topic.numPartitions(); partition++) {
+                    partitions.add(new TopicPartition(topic.name(), partition));
+                }
             }
         }
         return partitions;
+    }
+
+    /// The partitions whose records the [Truth] knows: all but those of the bookings.
+    private static List<TopicPartition> partitions() {
+        return partitionsOf(ORDERS, EVENTS, Pipeline.REQUESTS);
+    }
+
+    private Writer writer(String codec, String... topics) {
+        return new Writer(cluster.clients(), codec, partitionsOf(topics), truth, random.split());
     }
 
     String startBrokers() throws CommandFailure, InterruptedException {
@@ -90,23 +114,42 @@ final class Demo implements AutoCloseable {
         try (Admin admin = Admin.create(cluster.admin().properties())) {
             admin.createTopics(TOPICS).all().get();
         }
-        return ORDERS + " (3 partitions), " + EVENTS + " (2 partitions, local.retention.ms=1000)";
+        return String.join(", ", topicNames()) + "; " + EVENTS + " with local.retention.ms=1000";
     }
 
     void startWriters() {
-        for (String codec : CODECS) {
-            Writer writer =
-                    new Writer(cluster.clients(), codec, partitions(), truth, random.split());
-            writers.add(writer);
-            writer.start(RECORDS_PER_SECOND);
-        }
+        CODECS.forEach(codec -> writers.add(writer(codec, ORDERS, EVENTS)));
+        writers.add(writer("none", Pipeline.REQUESTS));
+        writers.forEach(writer -> writer.start(RECORDS_PER_SECOND));
+    }
+
+    String startPipeline() {
+        pipeline = Pipeline.start(cluster.clients(), truth);
+        return "a transaction books requests: a debit and a credit for each, and their offsets";
+    }
+
+    private Pipeline runningPipeline() throws CommandFailure {
+        Pipeline running = Optional.ofNullable(pipeline).orElseThrow();
+        running.requireRunning();
+        return running;
+    }
+
+    /// What the clients have done so far; none of them may have failed.
+    String progress() throws CommandFailure {
+        requireSound(writers);
+        return truth.count() + " records acknowledged, " + runningPipeline().progress();
+    }
+
+    private void closePipeline() {
+        Optional.ofNullable(pipeline).ifPresent(Pipeline::close);
+        pipeline = null;
     }
 
     /// A producer that is silent while the broker dies, and goes on after it.
     void writeSteadily(int records) throws CommandFailure {
         Writer writer = steady;
         if (writer == null) {
-            writer = new Writer(cluster.clients(), "none", partitions(), truth, random.split());
+            writer = writer("none", ORDERS, EVENTS, Pipeline.REQUESTS);
             steady = writer;
         }
         for (int i = 0; i < records; i++) {
@@ -221,15 +264,17 @@ final class Demo implements AutoCloseable {
         killedAtMs = System.currentTimeMillis();
         long bytes = cluster.killAndRemove();
         closeWriters();
-        return "kill -9 of all brokers while writing, "
+        closePipeline();
+        return "kill -9 of all brokers under load, nothing flushed, "
                 + bytes / 1_000_000
                 + " MB of local data removed";
     }
 
     String recover() throws CommandFailure, IOException, InterruptedException {
         restoreStartNs = System.nanoTime();
-        cluster.recover();
-        return "generation 2 is prepared in the bucket";
+        promises = Optional.of(cluster.recover());
+        return "generation 2 is prepared in the bucket, restoredUntil "
+                + promises.get().restoredUntil();
     }
 
     double sinceRestoreStart() {
@@ -252,26 +297,79 @@ final class Demo implements AutoCloseable {
     String compareAfter() throws CommandFailure {
         Comparison.Result result = Comparison.of(cluster.clients(), truth, partitions());
         restored = Optional.of(result);
-        lost = new DemoReport.Rpo(result.lostMs(truth) / 1e3, result.lostRecords());
-        List<String> mismatches = new ArrayList<>(result.mismatches());
-        result.lost()
-                .forEach((tp, lost) ->
-                        lost.forEach((offset, record) -> {
-                            if (record.acknowledgedAtMs() < killedAtMs - LOSS_MS_MAX) {
-                                mismatches.add(
-                                        "lost, and older than the loss allows: partition="
-                                                + tp
-                                                + ", offset="
-                                                + offset);
-                            }
-                        }));
-        require(mismatches);
+        // Brokers are killed one after the other, and the last one acknowledges until its turn.
+        long endMs = Math.max(killedAtMs, truth.lastAcknowledgedMs());
+        long beforeKillMs = endMs - result.oldestLostMs().orElse(endMs);
+        lost =
+                new DemoReport.Rpo(
+                        result.lostMs(truth) / 1e3, result.lostRecords(), beforeKillMs / 1e3);
+        require(result.mismatches());
+        if (beforeKillMs > LOSS_MS_MAX) {
+            throw new CommandFailure(
+                    "a lost record is older than the loss allows: msBeforeKill=" + beforeKillMs);
+        }
         return result.matched()
-                + " records identical, "
+                + " acknowledged records are back and identical, "
                 + result.unacknowledged()
-                + " more whose producer never heard, "
-                + result.lostRecords()
-                + " lost";
+                + " more had no answer yet; "
+                + lost.inWords();
+    }
+
+    /// Holds the report of `recover run` against what the clients know.
+    String checkPromises() throws CommandFailure {
+        Comparison.Result result = restored.orElseThrow();
+        Promises promised = promises.orElseThrow();
+        require(promised.broken(result, result.lostMs(truth)));
+        return "the end offsets are as reported, nothing from before restoredUntil is lost, the loss"
+                + " is within the reported "
+                + promised.lossMsMax() / 1e3
+                + " s";
+    }
+
+    /// Before the pipeline goes on: no transaction came back in part.
+    String compareBooks() throws CommandFailure {
+        Books books = Books.read(cluster.clients());
+        require(books.mismatches());
+        if (books.done().isEmpty()) {
+            throw new CommandFailure("no booking came back");
+        }
+        return books.done().size()
+                + " requests have their debit, credit and offset; "
+                + books.waiting().size()
+                + " have none of them";
+    }
+
+    /// Lets a new instance of the pipeline book all requests that wait.
+    String finishBookings() throws CommandFailure {
+        Map<TopicPartition, Long> ends;
+        try (KafkaConsumer<byte[], byte[]> consumer = Comparison.consumer(cluster.clients())) {
+            ends = consumer.endOffsets(partitionsOf(Pipeline.REQUESTS));
+        }
+        Pipeline again = Pipeline.start(cluster.clients(), truth);
+        pipeline = again;
+        again.awaitCommitted(ends, BOOKED_TIMEOUT);
+        closePipeline();
+        return again.progress();
+    }
+
+    String checkBooks() throws CommandFailure {
+        Books books = Books.read(cluster.clients());
+        require(books.mismatches());
+        require(
+                books.waiting().stream()
+                        .map(id -> "a request is not booked: request=" + id)
+                        .toList());
+        booked = books.done().size();
+        return "each of " + booked + " requests has one debit and one credit";
+    }
+
+    /// The requests that are booked exactly once; 0 until that was checked.
+    long booked() {
+        return booked;
+    }
+
+    Optional<Instant> restoredUntil() {
+        return promises.map(Promises::restoredUntil);
     }
 
     String compareTopics() throws CommandFailure, ExecutionException, InterruptedException {
@@ -281,10 +379,9 @@ final class Demo implements AutoCloseable {
 
     String compareGroups() throws CommandFailure, ExecutionException, InterruptedException {
         Comparison.Result result = restored.orElseThrow();
-        require(
-                GroupCheck.mismatches(
-                        cluster.admin(), truth, result.ends(), killedAtMs - LOSS_MS_MAX));
-        return truth.commits().size() + " groups where they were";
+        long safeUntilMs = restoredUntil().orElseThrow().toEpochMilli() - 1;
+        require(GroupCheck.mismatches(cluster.admin(), truth, result.ends(), safeUntilMs));
+        return truth.commits().size() + " groups have every commit from before restoredUntil";
     }
 
     /// What the disaster cost: known once every record was compared.
@@ -306,7 +403,7 @@ final class Demo implements AutoCloseable {
             throw new CommandFailure(
                     "acknowledged records are not there: records=" + result.lostRecords());
         }
-        return result.matched() + " records identical";
+        return result.matched() + " acknowledged records identical, without the lost ones";
     }
 
     private static void require(List<String> mismatches) throws CommandFailure {
@@ -322,6 +419,7 @@ final class Demo implements AutoCloseable {
 
     @Override
     public void close() {
+        closePipeline();
         closeWriters();
         Writer writer = steady;
         if (writer != null) {

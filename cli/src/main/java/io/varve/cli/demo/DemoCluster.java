@@ -126,6 +126,7 @@ final class DemoCluster implements AutoCloseable {
         settings.put("listeners", protocol + "://127.0.0.1:" + own.kafka());
         settings.put(
                 "advertised.listeners", protocol + "://127.0.0.1:" + reached.get(id - 1).kafka());
+        settings.put("transaction.state.log.num.partitions", "6");
         safeguards().ifPresent(each -> settings.putAll(each.brokerSettings(id)));
         return LoopbackCluster.text(settings);
     }
@@ -175,8 +176,8 @@ final class DemoCluster implements AutoCloseable {
     }
 
     /// Prepares the bucket for new brokers, by `varve recover run`.
-    void recover() throws CommandFailure, IOException, InterruptedException {
-        Recovery.run(
+    Promises recover() throws CommandFailure, IOException, InterruptedException {
+        return Recovery.run(
                 bucket,
                 safeguards == null ? null : safeguards.keyFile(),
                 folder.resolve("recover.log"));

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -20,10 +21,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "demo",
         description =
-                "Writes, archives, loses every broker and every disk, restores from the bucket, compares. Under a minute.",
+                "Writes, archives, loses every broker and every disk, restores from the bucket, compares. An exactly-once pipeline runs through it. About a minute.",
         footer = {
             "",
-            "Exit code 0 only if every record and group offset is what was acknowledged.",
+            "Records of the last seconds before the kill may be lost. Exit code 0 only if all else is",
+            "what was acknowledged, the restore kept its promises, and each request is booked once.",
             "Example:",
             "  varve demo --keep"
         })
@@ -77,7 +79,15 @@ public final class DemoCommand implements Callable<Integer> {
             DemoScript script = new DemoScript(demo, step -> output.say(line(step)));
             boolean ok = script.run();
             DemoReport report =
-                    new DemoReport(ok, usedSeed, url, script.steps(), demo.rpo(), script.rto());
+                    new DemoReport(
+                            ok,
+                            usedSeed,
+                            url,
+                            script.steps(),
+                            demo.rpo(),
+                            script.rto(),
+                            demo.restoredUntil().map(Instant::toString).orElse(null),
+                            demo.booked());
             if (ok && keep) {
                 for (BrokerProcess broker : demo.keep()) {
                     output.say(
@@ -108,13 +118,22 @@ public final class DemoCommand implements Callable<Integer> {
                 step.result());
     }
 
+    private static String verdict(DemoReport report) {
+        return String.format(
+                Locale.ROOT,
+                "every record acknowledged before %s (restoredUntil) is back and identical%n"
+                        + "of the later records, %s%n"
+                        + "each of the %d requests in the cluster is booked exactly once",
+                report.restoredUntil(),
+                report.rpo().inWords(),
+                report.requestsBookedOnce());
+    }
+
     private static String text(DemoReport report) {
         return String.format(
                 Locale.ROOT,
                 "%s%nRPO %.2f s, %d records%nRTO first read %.2f s, first write %.2f s, groups ready %.2f s%n",
-                report.ok()
-                        ? "every record and every group offset is what was acknowledged"
-                        : "FAILED, see above",
+                report.ok() ? verdict(report) : "FAILED, see above",
                 report.rpo().seconds(),
                 report.rpo().records(),
                 report.rto().firstReadSeconds(),

@@ -70,6 +70,7 @@ final class DemoScript {
                 && step("start three brokers", demo::startBrokers)
                 && ifSecure("say who may do what", Safeguards::grant)
                 && step("create topics", demo::createTopics)
+                && step("start an exactly-once pipeline", demo::startPipeline)
                 && step(
                         "write with five codecs",
                         () -> {
@@ -98,7 +99,7 @@ final class DemoScript {
                                             WRITE_AFTER_GROUPS.toNanos(),
                                             WRITE_UNTIL_KILL.toNanos()
                                                     - (System.nanoTime() - startNs)));
-                            return groups + ", " + demo.truth().count() + " records acknowledged";
+                            return groups + ", " + demo.progress();
                         })
                 && step("lose all brokers and their disks", demo::killAndRemove);
     }
@@ -118,6 +119,8 @@ final class DemoScript {
                 && step("compare topics and configs", demo::compareTopics)
                 && step("compare every record", demo::compareAfter)
                 && step("compare every group offset", demo::compareGroups)
+                && step("check what the restore promised", demo::checkPromises)
+                && step("find no transaction torn", demo::compareBooks)
                 && step(
                         "the old producer goes on",
                         () -> {
@@ -133,7 +136,9 @@ final class DemoScript {
                             groupsReadySeconds = demo.sinceRestoreStart();
                             return groups;
                         })
-                && step("compare once more", demo::compareAtEnd);
+                && step("the pipeline goes on", demo::finishBookings)
+                && step("compare once more", demo::compareAtEnd)
+                && step("check the books", demo::checkBooks);
     }
 
     /// A step of `--secure` only.

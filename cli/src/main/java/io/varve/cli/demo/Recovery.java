@@ -4,6 +4,7 @@ package io.varve.cli.demo;
 import io.varve.cli.shell.CommandFailure;
 import io.varve.cli.shell.ThisProgram;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -15,11 +16,11 @@ final class Recovery {
 
     private Recovery() {}
 
-    /// Restores the cluster; returns when the process ended well.
+    /// Restores the cluster; returns its report when the process ended well.
     ///
     /// @param keyFile of an encrypted bucket
     /// @param log where its messages go
-    static void run(String bucket, @Nullable Path keyFile, Path log)
+    static Promises run(String bucket, @Nullable Path keyFile, Path log)
             throws CommandFailure, IOException, InterruptedException {
         List<String> command =
                 ThisProgram.command(
@@ -30,14 +31,17 @@ final class Recovery {
                         "--bucket",
                         bucket,
                         "--yes",
-                        "--force");
+                        "--force",
+                        "-o",
+                        "json");
         if (keyFile != null) {
             command.addAll(List.of("--key-file", keyFile.toString()));
         }
+        Path report = log.resolveSibling("recover.json");
         Process process =
                 new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                        .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                        .redirectOutput(report.toFile())
                         .start();
         if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
             process.destroyForcibly();
@@ -48,5 +52,6 @@ final class Recovery {
             throw new CommandFailure(
                     "recover run ended with " + process.exitValue() + "; its log: " + log);
         }
+        return Promises.parse(Files.readString(report));
     }
 }

@@ -216,7 +216,7 @@ final class Safeguards {
                     .all()
                     .get();
             List<AclBinding> acls = new ArrayList<>();
-            for (String topic : List.of(Demo.ORDERS, Demo.EVENTS)) {
+            for (String topic : Demo.topicNames()) {
                 acls.add(allow(APP, AclOperation.READ, topic(topic)));
                 acls.add(allow(APP, AclOperation.WRITE, topic(topic)));
             }
@@ -226,6 +226,14 @@ final class Safeguards {
                             AclOperation.READ,
                             new ResourcePattern(
                                     ResourceType.GROUP, Demo.GROUPS, PatternType.PREFIXED)));
+            acls.add(
+                    allow(
+                            APP,
+                            AclOperation.WRITE,
+                            new ResourcePattern(
+                                    ResourceType.TRANSACTIONAL_ID,
+                                    Pipeline.NAME,
+                                    PatternType.LITERAL)));
             acls.add(allow(GUEST, AclOperation.READ, topic(Demo.ORDERS)));
             admin.createAcls(acls).all().get();
             admin.alterClientQuotas(

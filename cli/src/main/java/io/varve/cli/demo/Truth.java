@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// What producers and groups were told: which record is at which offset, and which group offsets
 /// are committed. Kept in this process, far from the brokers. Thread-safe.
 final class Truth {
+    /// The time of a commit that was sent and has no answer yet: it may count, and need not.
+    static final long UNANSWERED_MS = Long.MAX_VALUE;
+
     /// An acknowledged record.
     ///
     /// @param checksum over key, value, headers and timestamp

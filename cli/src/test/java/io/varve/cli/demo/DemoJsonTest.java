@@ -16,7 +16,9 @@ class DemoJsonTest {
                         -7,
                         "file:///tmp/bucket",
                         List.of(new DemoReport.Step("start a broker", true, 1.25, "pid 7")),
-                        new DemoReport.Rpo(0.5, 3),
-                        new DemoReport.Rto(1, 2, 3)));
+                        new DemoReport.Rpo(0.5, 3, 0.6),
+                        new DemoReport.Rto(1, 2, 3),
+                        "2026-01-02T03:04:05Z",
+                        400));
     }
 }
