@@ -57,7 +57,6 @@ class EncryptedTopicsTest {
 
             assertThat(done("consume orders --from earliest --until-end" + there))
                     .isEqualTo("one\n");
-            done("archive flush" + there);
         }
         try (OneBroker second = start("second")) {
             String there = " --bootstrap " + second.kafka();

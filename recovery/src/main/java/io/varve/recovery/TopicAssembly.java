@@ -4,6 +4,7 @@ package io.varve.recovery;
 import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.key.BucketKeys;
+import io.varve.manifest.metadata.RestoredRow;
 import io.varve.manifest.metadata.ShardDirectories;
 import io.varve.manifest.partition.ManifestStore;
 import io.varve.manifest.partition.PartitionManifest;
@@ -265,6 +266,10 @@ final class TopicAssembly {
                             List.of(),
                             List.of()));
         }
+        Optional<PartitionManifest> imported = justImported(topic, id);
+        if (imported.isPresent()) {
+            return Optional.of(rebuilt(topic, id, imported.get()));
+        }
         findings.add(
                 Finding.of(
                         Kind.MISSING_CHECKPOINT,
@@ -290,6 +295,23 @@ final class TopicAssembly {
                             Severity.CORRUPT,
                             prefix,
                             "manifest cannot be read: " + e.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    /// The manifest of an undeleted or imported partition whose shard has not journaled it yet.
+    private Optional<PartitionManifest> justImported(TopicImage topic, PartitionId id)
+            throws ObjectStoreException {
+        Optional<ManifestRef> named =
+                RestoredRow.of(image.configs(), id)
+                        .map(RestoredRow::manifest)
+                        .filter(ref -> ref.generation() == sourceGeneration && !gone.contains(id));
+        try {
+            return named.isEmpty()
+                    ? Optional.empty()
+                    : ManifestStore.newest(store, topic.name(), id, sourceGeneration)
+                            .filter(newest -> newest.ref().equals(named.get()));
+        } catch (CorruptObjectException _) {
             return Optional.empty();
         }
     }
