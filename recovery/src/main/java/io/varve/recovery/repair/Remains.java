@@ -85,11 +85,12 @@ final class Remains {
     Optional<PartitionManifest> manifest(PartitionId id)
             throws ObjectStoreException, RecoveryException {
         PartitionPlan planned = partition(id).orElse(null);
-        if (planned == null || planned.manifest().isEmpty()) {
+        if (planned == null) {
             return Optional.empty();
         }
         int generation = plan().source();
         return readable(() -> ManifestStore.newest(store, planned.topicName(), id, generation))
+                .filter(newest -> newest.generation() == generation)
                 .or(planned::manifest);
     }
 

@@ -68,13 +68,12 @@ final class SegmentRepair {
             List<AbortedTxn> aborted) {}
 
     Way segment(ObjectName.Segment name) throws ObjectStoreException, RecoveryException {
-        Optional<PartitionPlan> known =
-                remains.partition(name.partition()).filter(plan -> plan.manifest().isPresent());
+        Optional<PartitionManifest> known = remains.manifest(name.partition());
         if (known.isEmpty()) {
             return new Way.None("no manifest that names it can be read");
         }
-        PartitionPlan plan = known.get();
-        PartitionManifest manifest = remains.manifest(name.partition()).orElseThrow();
+        PartitionPlan plan = remains.partition(name.partition()).orElseThrow();
+        PartitionManifest manifest = known.get();
         SegmentEntry entry = ManifestStore.entry(remains.store, manifest, name).orElse(null);
         if (entry == null) {
             return new Way.None("the newest manifest does not name it any more");
