@@ -2,6 +2,7 @@
 package io.varve.recovery;
 
 import io.varve.manifest.PartitionId;
+import io.varve.manifest.checkpoint.JournalRef;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.key.ObjectName;
 import io.varve.manifest.metadata.MetadataFold;
@@ -69,6 +70,37 @@ record ClusterHistory(
         return more > 0
                 && !from.shard().stopped().containsKey(from.ledger().id())
                 && AfterTick.isPlain(to.ledger().topicName(), to.ledger().producers());
+    }
+
+    /// Reads a topic's partitions side by side.
+    ///
+    /// @return what is wrong with those that could not be read to their end
+    Map<PartitionPlan, Exception> readTopic(
+            ObjectStore store,
+            List<TopicPlan> topics,
+            String name,
+            Function<PartitionPlan, PartitionContent.BatchSink> sinkOf)
+            throws ObjectStoreException {
+        PartitionsContent content = new PartitionsContent(store);
+        topics.stream()
+                .filter(topic -> topic.name().equals(name))
+                .flatMap(topic -> topic.partitions().stream())
+                .forEach(
+                        partition -> content.add(partition.withoutLost(), sinkOf.apply(partition)));
+        List<String> journals =
+                Stream.concat(
+                                shards.stream()
+                                        .flatMap(shard -> shard.refs().stream())
+                                        .map(JournalRef::key),
+                                topics.stream()
+                                        .filter(topic -> topic.name().equals(name))
+                                        .flatMap(topic -> topic.partitions().stream())
+                                        .flatMap(partition -> partition.journalParts().stream())
+                                        .map(JournalPart::key))
+                        .distinct()
+                        .sorted(journalOrder())
+                        .toList();
+        return content.read(journals);
     }
 
     /// Orders journals so that each partition's records ascend. Those that the generation began

@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,7 @@ final class PartitionRewrite {
     private final InstantSource clock;
     private final RandomGenerator random;
     private final RestoredOpening opening;
+    private final int commits;
     private final List<AbortedTxn> aborted;
     private final List<ManifestDelta> deltas = new ArrayList<>();
     private @Nullable Open open;
@@ -68,9 +70,11 @@ final class PartitionRewrite {
     private record Open(Path path, PackWriter writer, SectionBuilder section) {}
 
     /// @param plan with the base epoch of the restored partition
+    /// @param committed producers whose open transactions are committed
     PartitionRewrite(
             ObjectStore source,
             PartitionPlan plan,
+            Set<Long> committed,
             Target target,
             TopicRestore.Settings settings,
             InstantSource clock,
@@ -82,7 +86,10 @@ final class PartitionRewrite {
         this.settings = settings;
         this.clock = clock;
         this.random = random;
-        this.opening = RestoredOpening.of(plan, 0, TransactionDecisions.NONE);
+        this.opening =
+                RestoredOpening.ending(
+                        plan, 0, producer -> committed.contains(producer.producerId()));
+        this.commits = committed.size();
         this.aborted = AbortedTransactions.of(source, plan, opening);
         this.position = plan.logStart();
     }
@@ -114,7 +121,7 @@ final class PartitionRewrite {
                 records,
                 bytes,
                 segments,
-                opening.markers().size());
+                opening.markers().size() - commits);
     }
 
     private boolean taken(BatchHeader batch) {

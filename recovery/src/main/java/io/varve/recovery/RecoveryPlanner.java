@@ -5,7 +5,6 @@ import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.ShardId;
 import io.varve.manifest.VersionTooNewException;
-import io.varve.manifest.checkpoint.JournalRef;
 import io.varve.manifest.generation.ClusterFiles;
 import io.varve.manifest.generation.Cut;
 import io.varve.manifest.key.BucketKeys;
@@ -23,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /// Makes the plan of a restore from the bucket alone. Writes nothing. For a running cluster, it
 /// says what a restore would bring now. Stateless.
@@ -306,26 +304,7 @@ public final class RecoveryPlanner {
                 String what,
                 Function<PartitionPlan, PartitionContent.BatchSink> sinkOf)
                 throws ObjectStoreException {
-            PartitionsContent content = new PartitionsContent(store);
-            topics.stream()
-                    .filter(topic -> topic.name().equals(name))
-                    .flatMap(topic -> topic.partitions().stream())
-                    .forEach(partition ->
-                            content.add(partition.withoutLost(), sinkOf.apply(partition)));
-            List<String> journals =
-                    Stream.concat(
-                                    history.shards().stream()
-                                            .flatMap(shard -> shard.refs().stream())
-                                            .map(JournalRef::key),
-                                    topics.stream()
-                                            .filter(topic -> topic.name().equals(name))
-                                            .flatMap(topic -> topic.partitions().stream())
-                                            .flatMap(partition -> partition.journalParts().stream())
-                                            .map(JournalPart::key))
-                            .distinct()
-                            .sorted(history.journalOrder())
-                            .toList();
-            content.read(journals)
+            history.readTopic(store, topics, name, sinkOf)
                     .forEach((partition, failure) ->
                             findings.add(unreadable(what, partition, failure)));
         }

@@ -15,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -44,6 +45,12 @@ public record RestoredOpening(
     /// @param offsetGap wanted; internal and deleted topics get none
     /// @param decisions transactions that were to be committed are; all others are aborted
     static RestoredOpening of(PartitionPlan plan, long offsetGap, TransactionDecisions decisions) {
+        return ending(plan, offsetGap, producer -> decisions.isCommitted(plan, producer));
+    }
+
+    /// @param commits whether a producer's open transaction is committed
+    static RestoredOpening ending(
+            PartitionPlan plan, long offsetGap, Predicate<ProducerState> commits) {
         PartitionState state = plan.state();
         if (plan.origin() == Origin.METADATA || plan.origin() == Origin.DELETED) {
             return new RestoredOpening(state, state, List.of(), 0, plan.lost());
@@ -55,7 +62,7 @@ public record RestoredOpening(
                     marker(
                             ledger,
                             producer,
-                            decisions.isCommitted(plan, producer)
+                            commits.test(producer)
                                     ? ControlRecordType.COMMIT
                                     : ControlRecordType.ABORT));
         }

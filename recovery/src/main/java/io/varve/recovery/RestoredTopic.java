@@ -32,7 +32,7 @@ public record RestoredTopic(
     /// @param manifest the version that names the segments; none when there are no records
     /// @param epochs leader epochs with their first offsets
     /// @param records, bytes, segments what was written
-    /// @param aborted how many transactions were open at the end, and end with a marker now
+    /// @param aborted how many transactions were open at the end, and are aborted now
     public record Partition(
             PartitionId id,
             int baseEpoch,

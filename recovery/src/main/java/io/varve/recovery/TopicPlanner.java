@@ -18,7 +18,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
 /// Finds topics in a bucket, whether they are alive or were deleted and are not gone yet. Reads,
@@ -77,16 +76,18 @@ public final class TopicPlanner {
         private final ObjectStore store;
         private final Lineage lineage;
         private final List<Finding> findings = new ArrayList<>();
-        private final List<ShardHistory> histories = new ArrayList<>();
+        private final ClusterHistory history;
         private final TreeMap<String, TopicPlan> alive = new TreeMap<>();
         private final TreeMap<Uuid, Life> lives = new TreeMap<>();
         private Optional<PartitionPlan> metadata = Optional.empty();
         private @Nullable List<Uuid> deletions;
-        private ClusterSettings settings = ClusterSettings.of(MetadataImage.EMPTY); // until read
 
-        Planning(ObjectStore store, Lineage lineage) {
+        Planning(ObjectStore store, Lineage lineage) throws ObjectStoreException {
             this.store = store;
             this.lineage = lineage;
+            this.history =
+                    new TickChoice(store, BucketSurvey.read(store, lineage), true)
+                            .read(false, findings);
         }
 
         List<TopicSource> plan(List<String> wanted) throws ObjectStoreException, RecoveryException {
@@ -99,11 +100,6 @@ public final class TopicPlanner {
         }
 
         private void read() throws ObjectStoreException {
-            ClusterHistory history =
-                    new TickChoice(store, BucketSurvey.read(store, lineage), true)
-                            .read(false, findings);
-            histories.addAll(history.shards());
-            settings = ClusterSettings.of(history.metadata().image());
             TopicAssembly assembly = history.assemble(store, findings);
             metadata = assembly.metadata();
             assembly.topics().forEach(topic -> alive.put(topic.name(), topic));
@@ -112,7 +108,7 @@ public final class TopicPlanner {
             for (PartitionPlan plan : assembly.deleted()) {
                 life(plan.topicName(), plan.id()).open.put(plan.id().partition(), plan);
             }
-            for (ShardHistory shard : histories) {
+            for (ShardHistory shard : history.shards()) {
                 for (ClosedPartition left : shard.gone()) {
                     if (!left.moved() && !known.contains(left.id().topicId())) {
                         life(left.topicName(), left.id()).closed.put(left.id().partition(), left);
@@ -135,15 +131,28 @@ public final class TopicPlanner {
                                             .findFirst());
             if (living.isPresent()) {
                 TopicPlan topic = living.get();
-                return new TopicSource(
+                return source(
                         topic,
                         false,
                         Optional.empty(),
-                        findings.stream().filter(finding -> isOf(finding, topic)).toList(),
-                        namesakes(topic),
-                        settings);
+                        findings.stream().filter(finding -> isOf(finding, topic)).toList());
             }
             return deleted(find(wanted));
+        }
+
+        private TopicSource source(
+                TopicPlan topic, boolean deleted, Optional<Instant> deletedAt, List<Finding> own)
+                throws ObjectStoreException {
+            TopicTransactions transactions =
+                    TopicTransactions.of(store, history, List.copyOf(alive.values()), topic);
+            return new TopicSource(
+                    topic,
+                    deleted,
+                    deletedAt,
+                    Stream.concat(own.stream(), transactions.findings().stream()).toList(),
+                    namesakes(topic),
+                    ClusterSettings.of(history.metadata().image()),
+                    transactions.committed());
         }
 
         private List<TopicSource.Namesake> namesakes(TopicPlan topic) throws ObjectStoreException {
@@ -212,7 +221,8 @@ public final class TopicPlanner {
 
         private TopicSource deleted(Life life) throws ObjectStoreException, RecoveryException {
             ClosedTopic topic =
-                    new ClosedTopic(store, lineage, life.name, life.id, life.open, histories);
+                    new ClosedTopic(
+                            store, lineage, life.name, life.id, life.open, history.shards());
             TopicPlan plan = topic.plan(life.closed);
             List<Finding> all =
                     new ArrayList<>(
@@ -220,7 +230,7 @@ public final class TopicPlanner {
                                     .filter(finding -> isDeletedOf(finding, life))
                                     .toList());
             all.addAll(topic.findings());
-            return new TopicSource(plan, true, life.deletedAt(), all, namesakes(plan), settings);
+            return source(plan, true, life.deletedAt(), all);
         }
 
         private static boolean isDeletedOf(Finding finding, Life life) {

@@ -11,12 +11,14 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.Uuid;
 
 /// Writes a topic's records under a new topic id into the bucket of a running cluster: every batch
 /// as it is, at its offset, in new segment objects, and manifests of the running generation that
-/// name them. Transactions that were open at the end are aborted by markers behind it.
+/// name them. Transactions that were open at the end end with markers behind it, as the source
+/// says.
 ///
 /// Nothing that was in the bucket is changed or named by what is new, so the source may be deleted
 /// for good afterwards. Until the cluster opens the topic nothing names what was written: a run
@@ -89,7 +91,12 @@ public final class TopicRestore {
         List<RestoredTopic.Partition> partitions = new ArrayList<>();
         for (PartitionPlan plan : topic.topic().partitions()) {
             partitions.add(
-                    partition(plan, lineage, name, new PartitionId(id, plan.id().partition())));
+                    partition(
+                            plan,
+                            topic.committed().getOrDefault(plan.id(), Set.of()),
+                            lineage,
+                            name,
+                            new PartitionId(id, plan.id().partition())));
         }
         return new RestoredTopic(
                 name,
@@ -102,7 +109,7 @@ public final class TopicRestore {
     }
 
     private RestoredTopic.Partition partition(
-            PartitionPlan plan, Lineage lineage, String name, PartitionId id)
+            PartitionPlan plan, Set<Long> committed, Lineage lineage, String name, PartitionId id)
             throws IOException, RecoveryException {
         if (plan.epochMax() >= BASE_EPOCH_MAX) {
             throw new RecoveryException(
@@ -116,6 +123,7 @@ public final class TopicRestore {
                     new PartitionRewrite(
                             source,
                             plan.asAlive().withBaseEpoch((int) plan.epochMax() + 1),
+                            committed,
                             new PartitionRewrite.Target(
                                     target,
                                     lineage.identity().clusterId(),

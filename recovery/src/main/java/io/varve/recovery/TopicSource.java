@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.recovery;
 
+import io.varve.manifest.PartitionId;
 import io.varve.manifest.metadata.ClusterSettings;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// A topic that a bucket holds, alive or deleted, as it could be brought back: by itself, into a
 /// running cluster. Immutable.
@@ -17,13 +20,16 @@ import java.util.Optional;
 /// @param findings what is not as it should be, of this topic
 /// @param namesakes the other deleted topics of this name, the one deleted last first
 /// @param settings of the cluster that it comes from
+/// @param committed by partition: producers whose open transactions are committed; all others are
+///   aborted
 public record TopicSource(
         TopicPlan topic,
         boolean deleted,
         Optional<Instant> deletedAt,
         List<Finding> findings,
         List<Namesake> namesakes,
-        ClusterSettings settings) {
+        ClusterSettings settings,
+        Map<PartitionId, Set<Long>> committed) {
     /// A deleted topic of the same name.
     ///
     /// @param fullName `NAME.ID`
@@ -37,6 +43,7 @@ public record TopicSource(
 
     public TopicSource {
         namesakes = List.copyOf(namesakes);
+        committed = Map.copyOf(committed);
         findings = List.copyOf(findings);
     }
 

@@ -37,7 +37,7 @@ record TopicRunView(
         }
     }
 
-    /// @param abortedTransactions that were open at the end, and end with a marker now
+    /// @param abortedTransactions that were open at the end, and are aborted now
     record Partition(
             int partition,
             long logStartOffset,
