@@ -61,9 +61,7 @@ public final class LivingBrokers {
     public record Activity(String clusterId, int generation, String what, Duration age) {}
 
     /// The newest write of the generation that a restore would shut out, if it is so recent that
-    /// the brokers may still run. Does not wait. A broker that stops cleanly removes its sign of
-    /// life, so a journal counts only for as long as a running broker would need to write the sign
-    /// again.
+    /// the brokers may still run. Does not wait.
     ///
     /// @param interval how often brokers give a sign of life
     public static Optional<Activity> recent(ObjectStore store, Duration interval)
@@ -80,17 +78,12 @@ public final class LivingBrokers {
         String clusterId = lineage.identity().clusterId();
         int generation = lineage.source();
         Instant now = store.serverTime();
+        Instant start = now.minus(interval.multipliedBy(INTERVALS_ALIVE));
         List<ObjectInfo> recent =
-                new ArrayList<>(
-                        since(
-                                ClusterFiles.aliveOf(store, generation),
-                                now.minus(interval.multipliedBy(INTERVALS_ALIVE))));
+                new ArrayList<>(since(ClusterFiles.aliveOf(store, generation), start));
         // After a claim, the newest journals are the END objects of the interrupted restore.
         if (lineage.unfinished().isEmpty()) {
-            since(
-                            WholeObjects.list(store, BucketKeys.shardsPrefix(generation)),
-                            now.minus(interval))
-                    .stream()
+            since(WholeObjects.list(store, BucketKeys.shardsPrefix(generation)), start).stream()
                     .filter(LivingBrokers::isJournal)
                     .forEach(recent::add);
         }
