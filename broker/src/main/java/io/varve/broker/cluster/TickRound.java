@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.cluster;
 
+import io.varve.broker.metadata.TickChanges;
 import io.varve.broker.security.Causes;
 import io.varve.manifest.ShardId;
 import io.varve.manifest.metadata.ShardRow;
@@ -76,7 +77,8 @@ final class TickRound {
                         timeMs, Duration.ofNanos(System.nanoTime() - beganNs).toMillis() + 1, ends);
         ApiError error =
                 await(
-                        parts.controller().record(tick, previous, ahead.keySet()),
+                        new TickChanges(parts.controller(), parts.generation())
+                                .record(tick, previous, ahead.keySet()),
                         "tick was not recorded");
         if (error.isFailure()) {
             throw new Failure("tick was not recorded: " + error.messageWithFallback());

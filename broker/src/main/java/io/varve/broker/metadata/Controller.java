@@ -6,16 +6,13 @@ import io.varve.broker.config.TopicConfigs;
 import io.varve.broker.state.Leadership;
 import io.varve.broker.state.ShardListener;
 import io.varve.manifest.PartitionId;
-import io.varve.manifest.ShardId;
 import io.varve.manifest.metadata.ShardRow.Replica;
-import io.varve.manifest.metadata.Tick;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -32,7 +29,6 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -526,20 +522,6 @@ public final class Controller implements AutoCloseable {
     public InternalTopics internalTopics() {
         int joined = new ShardPlacement(ports.metadata().image(), 1).brokers();
         return new InternalTopics(settings.config(), Math.max(joined, settings.brokersExpected()));
-    }
-
-    /// Makes a tick the newest. Refused when another one came since `previous`, or a shard with
-    /// partitions took no part: it may have accepted records before the tick.
-    ///
-    /// @param paused the shards that took part
-    public CompletableFuture<ApiError> record(
-            Tick tick, @Nullable Tick previous, Set<ShardId> paused) {
-        return queue.submit(
-                        image ->
-                                TickPlans.record(
-                                        image, settings.generation(), tick, previous, paused),
-                        Function.identity())
-                .thenApply(ChangeQueue.Done::result);
     }
 
     /// Grants producer ids that nobody was given before, in this generation or an older one.

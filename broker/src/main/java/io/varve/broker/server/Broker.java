@@ -799,8 +799,8 @@ public final class Broker implements AutoCloseable {
         if (knowsUsers()) {
             loops.repeat("users", START_LOOK, () -> serveWhenUsersAreKnown(membership));
         }
-        shards.shards().values().forEach(hosted::makeRoom);
         metrics.jobs(loops.names(), loops::lastSuccessMs, loops::isFailing);
+        shards.shards().values().forEach(hosted::makeRoom);
     }
 
     private void balanceBySelf() {

@@ -8,22 +8,25 @@ import io.varve.manifest.metadata.Tick;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
-/// The change of the metadata that a tick is. Stateless.
-final class TickPlans {
-    private TickPlans() {}
+/// Writes ticks into the metadata, by the controller. Thread-safe; nothing blocks.
+public record TickChanges(Controller controller, int generation) {
+    /// Makes a tick the newest. Refused when another one came since `previous`, or a shard with
+    /// partitions took no part: it may have accepted records before the tick.
+    ///
+    /// @param paused the shards that took part
+    public CompletableFuture<ApiError> record(
+            Tick tick, @Nullable Tick previous, Set<ShardId> paused) {
+        return controller.change(image -> plan(image, tick, previous, paused), error -> error);
+    }
 
-    /// @see Controller#record
-    static Plan<ApiError> record(
-            MetadataImage image,
-            int generation,
-            Tick tick,
-            @Nullable Tick previous,
-            Set<ShardId> paused) {
+    private Plan<ApiError> plan(
+            MetadataImage image, Tick tick, @Nullable Tick previous, Set<ShardId> paused) {
         if (!Tick.of(image.configs()).equals(Optional.ofNullable(previous))) {
             return refused("another controller took a tick meanwhile");
         }
