@@ -55,7 +55,7 @@ final class CommittedReading implements PartitionContent.BatchSink {
             end(producerId, batch.facts().kind() == BatchFacts.Kind.COMMIT_MARKER);
             return true;
         }
-        for (Record record : Batches.records(batch.bytes()).records()) {
+        for (Record record : Batches.checkedRecords(batch)) {
             long offset = record.offset();
             if (offset >= fromOffset && offset < stableOffset) {
                 open.put(producerId, seenOfOpen(producerId).with(offset, gets(offset)));

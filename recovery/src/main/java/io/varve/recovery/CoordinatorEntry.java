@@ -58,7 +58,7 @@ record CoordinatorEntry(
     static List<CoordinatorEntry> in(BatchHeader batch) {
         List<CoordinatorEntry> entries = new ArrayList<>();
         if (!batch.isControl()) {
-            for (Record record : Batches.records(batch.bytes()).records()) {
+            for (Record record : Batches.checkedRecords(batch)) {
                 decode(record).ifPresent(entries::add);
             }
         }

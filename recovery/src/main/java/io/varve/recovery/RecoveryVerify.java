@@ -246,8 +246,7 @@ public final class RecoveryVerify {
             return true;
         }
         sawTransaction |= batch.isTransactional();
-        Batches.verifyRecords(batch);
-        for (Record record : Batches.records(batch.bytes()).records()) {
+        for (Record record : Batches.checkedRecords(batch)) {
             if (record.offset() < from || !theirs.isExpected(record.offset())) {
                 continue;
             }
