@@ -17,6 +17,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
 
 /// The records of one partition, each a function of its number, so that gigabytes are compared
 /// without keeping any. Every eighth record has the key of the one before. Owner: one thread.
@@ -46,7 +47,7 @@ final class NumberedRecords {
     /// idempotent producer, this would take longer than all other steps together. No retry changes
     /// the order.
     void write(String bootstrap, long records) {
-        AtomicReference<Exception> failure = new AtomicReference<>();
+        AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
         try (KafkaProducer<byte[], byte[]> producer =
                 new KafkaProducer<>(
                         Map.of(
