@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.broker.cluster.BrokerExit;
 import io.varve.broker.config.BrokerConfig;
 import io.varve.broker.config.ConfigSources;
+import io.varve.objectstore.ObjectStore;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -19,16 +21,16 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.awaitility.Awaitility;
 
 /// A whole broker in this process, on free ports of the loopback, with its bucket in a directory.
-final class RunningBroker implements AutoCloseable {
+public final class RunningBroker implements AutoCloseable {
     static {
         // Ten seconds are too few beside other brokers on a small machine.
         Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
     }
 
     /// What the broker said when it wanted its process to end.
-    final ConcurrentLinkedQueue<String> ends = new ConcurrentLinkedQueue<>();
+    public final ConcurrentLinkedQueue<String> ends = new ConcurrentLinkedQueue<>();
 
-    final Broker broker;
+    public final Broker broker;
 
     /// The first brokers of its cluster, for one that joins.
     final String seeds;
@@ -73,6 +75,14 @@ final class RunningBroker implements AutoCloseable {
 
     static RunningBroker start(Path directory, Map<String, String> settings) throws Exception {
         return start(directory, settings, Surroundings.real());
+    }
+
+    /// @param bucket takes the place of the bucket in the directory
+    public static RunningBroker start(
+            Path directory, Map<String, String> settings, ObjectStore bucket) throws Exception {
+        Files.createDirectories(directory.resolve("bucket"));
+        return start(
+                directory, settings, new Surroundings(_ -> bucket, Surroundings.real().disks()));
     }
 
     static RunningBroker start(

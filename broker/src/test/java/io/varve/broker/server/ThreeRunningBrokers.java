@@ -14,7 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /// A cluster of three whole brokers in this process, with one bucket in a directory.
-final class ThreeRunningBrokers implements AutoCloseable {
+public final class ThreeRunningBrokers implements AutoCloseable {
     private static final int BROKERS = 3;
 
     private final List<RunningBroker> brokers;
@@ -82,7 +82,7 @@ final class ThreeRunningBrokers implements AutoCloseable {
     }
 
     /// Free a moment ago: brokers name each other's ports before they listen.
-    private static List<Integer> freePorts() throws IOException {
+    public static List<Integer> freePorts() throws IOException {
         List<ServerSocket> sockets = new ArrayList<>();
         List<Integer> ports = new ArrayList<>();
         for (int i = 0; i < BROKERS; i++) {

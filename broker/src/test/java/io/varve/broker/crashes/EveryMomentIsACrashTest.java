@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.varve.broker.crashes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Goal: whenever a cluster is lost, its restore is a state that the cluster could have been in,
+/// and has all that the plan promises. Method: real brokers and clients work on a bucket that
+/// records its changes. Afterwards, prefixes of these changes are restored and compared with what
+/// the clients were told.
+///
+/// `-Dsim.seed=N` repeats the choices of a run, though not the timing of its threads.
+/// `-Dcrashes.seeds`, `.prefixes`, `.copies` and `.rehearsals` ask for more; the last three count
+/// for each seed.
+@Order(1)
+class EveryMomentIsACrashTest {
+    private static final int SEEDS = Integer.getInteger("crashes.seeds", 1);
+    private static final int PREFIXES = Integer.getInteger("crashes.prefixes", 300);
+    private static final int COPIES = Integer.getInteger("crashes.copies", 60);
+    private static final int REHEARSALS = Integer.getInteger("crashes.rehearsals", 2);
+
+    /// So many prefixes behind the first checkpoint of a move are always examined.
+    private static final int BEHIND_A_MOVE = 8;
+
+    @TempDir Path temporary;
+
+    @Test
+    void aRestoreIsRightWheneverTheClusterIsLost() throws Exception {
+        long first = Long.getLong("sim.seed", System.nanoTime() & 0xffff_ffffL);
+        for (long seed = first; seed < first + SEEDS; seed++) {
+            System.out.println("EveryMomentIsACrashTest: seed=" + seed);
+            try {
+                run(seed, Files.createDirectories(temporary.resolve(Long.toString(seed))));
+            } catch (AssertionError | Exception e) {
+                throw new AssertionError("again with -Dsim.seed=" + seed, e);
+            }
+        }
+    }
+
+    private void run(long seed, Path folder) throws Exception {
+        RandomGenerator random = new SplittableRandom(seed).split();
+        Script script = new Script(seed, folder);
+        Examination examination =
+                new Examination(Path.of("target", "crashes", Long.toString(seed)));
+
+        Life first = script.firstLife();
+        Optional<Restored> last = examination.examine(first.crashAt(first.bucket().size()));
+        examine(first, PREFIXES / 3, COPIES / 3, examination, random);
+        rehearse(first, (REHEARSALS + 1) / 2, true, examination, random);
+
+        RecordingBucket bucket = new RecordingBucket(first.bucket());
+        Rehearsal.restore(first.open(bucket));
+        ClientHistory told = first.told().after(last.orElseThrow().served);
+        Life second = script.secondLife(bucket, told, examination.missed());
+        examine(second, PREFIXES - PREFIXES / 3, COPIES - COPIES / 3, examination, random);
+        rehearse(second, REHEARSALS / 2, false, examination, random);
+
+        System.out.printf(
+                "EveryMomentIsACrashTest: seed=%s, changes=%s, %s%n",
+                seed, second.bucket().size(), examination);
+    }
+
+    private static void examine(
+            Life life, int prefixes, int copies, Examination examination, RandomGenerator random)
+            throws IOException {
+        long began = System.nanoTime();
+        int end = life.bucket().size();
+        assertThat(life.justMoved()).as("moves into a new shard").isNotEmpty();
+        List<Integer> all =
+                new ArrayList<>(IntStream.rangeClosed(life.first(), end).boxed().toList());
+        Collections.shuffle(all, random);
+        SortedSet<Integer> positions =
+                new TreeSet<>(all.subList(0, Math.min(prefixes, all.size())));
+        for (int moved : life.justMoved()) {
+            IntStream.rangeClosed(moved, Math.min(end, moved + BEHIND_A_MOVE))
+                    .forEach(positions::add);
+        }
+        for (int position : positions) {
+            var _ = examination.examine(life.crashAt(position));
+        }
+        for (int i = 0; i < copies; i++) {
+            // Short and long copies alike: up to 8, 16, ... 512 changes.
+            int oldest = random.nextInt(life.first(), end);
+            int newest = Math.min(end, oldest + 1 + random.nextInt(8 << random.nextInt(7)));
+            var _ = examination.examine(life.copyBetween(oldest, newest, random));
+        }
+        System.out.printf(
+                "EveryMomentIsACrashTest: prefixes=%s of %s, copies=%s, ms=%s%n",
+                positions.size(),
+                all.size(),
+                copies,
+                Duration.ofNanos(System.nanoTime() - began).toMillis());
+        assertThat(examination.faults()).as("wrong restores among %s", examination).isEmpty();
+    }
+
+    /// @param moved whether the first one is at a move; then every second one is
+    private void rehearse(
+            Life life, int count, boolean moved, Examination examination, RandomGenerator random)
+            throws Exception {
+        List<Integer> moves = life.justMoved();
+        for (int i = 0; i < count; i++) {
+            int position =
+                    moved == (i % 2 == 0)
+                            ? moves.get(random.nextInt(moves.size()))
+                            : random.nextInt(moves.getFirst(), life.bucket().size() + 1);
+            Optional<Restored> planned = examination.examine(life.crashAt(position));
+            if (planned.isPresent()) {
+                new Rehearsal(planned.get(), examination, random)
+                        .run(Files.createTempDirectory(temporary, "rehearsal"));
+            }
+            assertThat(examination.faults()).as("wrong restores among %s", examination).isEmpty();
+        }
+    }
+}

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.varve.broker.crashes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.manifest.encryption.BucketEncryption;
+import io.varve.manifest.encryption.KeyRing;
+import io.varve.manifest.encryption.MasterKey;
+import io.varve.objectstore.ObjectStore;
+import io.varve.recovery.RecoveryPlan;
+import io.varve.recovery.RecoveryPlanner;
+import io.varve.recovery.encryption.OlderObjects;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.awaitility.core.ConditionTimeoutException;
+
+/// The two lives of a cluster, with a disaster and a restore in between. The seed chooses the
+/// partitions, brokers and pauses. With an odd seed the bucket is encrypted, and gets a new key.
+/// Owner: the test's thread.
+final class Script {
+    private final Path folder;
+    private final boolean encrypted;
+    private final SplittableRandom random;
+
+    private interface Part {
+        void play(Operator operator) throws Exception;
+    }
+
+    Script(long seed, Path folder) {
+        this.folder = folder;
+        encrypted = seed % 2 != 0;
+        random = new SplittableRandom(seed);
+    }
+
+    private Optional<Path> key(int generation) {
+        return encrypted ? Optional.of(folder.resolve(generation + ".key")) : Optional.empty();
+    }
+
+    private KeyRing keys(ObjectStore bucket, int generation) throws IOException {
+        return BucketEncryption.keys(
+                bucket, MasterKey.read(key(generation).orElseThrow()), InstantSource.system());
+    }
+
+    Life firstLife() throws Exception {
+        RecordingBucket bucket = new RecordingBucket(new BucketHistory(List.of()));
+        if (encrypted) {
+            MasterKey.create(key(1).orElseThrow(), new SecureRandom());
+            MasterKey.create(key(2).orElseThrow(), new SecureRandom());
+            KeyRing keys =
+                    KeyRing.create(
+                            bucket, MasterKey.read(key(1).orElseThrow()), InstantSource.system());
+            new OlderObjects(bucket, keys, folder, new SecureRandom()).encrypt();
+        }
+        return live(
+                1,
+                bucket,
+                new ClientHistory(),
+                operator -> {
+                    operator.awaitCommits(5);
+                    operator.stallShard(1);
+                    operator.writeSegments();
+                    operator.move(new TopicPartition(Topics.DEBITS, random.nextInt(2)));
+                    if (encrypted) {
+                        keys(bucket, 1).add(MasterKey.read(key(2).orElseThrow()));
+                    }
+                    operator.changeLeader(false);
+                    operator.awaitCommits(5);
+                    operator.stallShard(1);
+                });
+    }
+
+    /// @param bucket restored
+    /// @param missed events that the first life did not show; this one lasts until it has
+    Life secondLife(RecordingBucket bucket, ClientHistory told, Set<Event> missed)
+            throws Exception {
+        int first = bucket.now().position();
+        return live(
+                2,
+                bucket,
+                told,
+                operator -> {
+                    operator.awaitCommits(3);
+                    if (encrypted) {
+                        keys(bucket, 2).removeOthers();
+                    }
+                    operator.move(new TopicPartition(Topics.TABLE, 0));
+                    operator.changeLeader(true);
+                    operator.stallShard(2);
+                    operator.drainAndStop(
+                            new TopicPartition(
+                                    random.nextBoolean() ? Topics.REQUESTS : Topics.CREDITS, 1));
+                    operator.awaitCommits(3);
+                    operator.changeLeader(false);
+                    awaitEvents(() -> new Life(bucket.history(), first, told, key(2)), missed);
+                });
+    }
+
+    /// Also waits until `restoredUntil` has passed the end of the script, so that no restore passes
+    /// the checks by promising nothing.
+    private static void awaitEvents(Supplier<Life> soFar, Set<Event> wanted) {
+        Instant end = Instant.now();
+        Set<Event> missed = new HashSet<>(wanted);
+        try {
+            Operator.until(
+                    "all events have happened",
+                    () -> {
+                        Life life = soFar.get();
+                        Crash crash = life.crashAt(life.bucket().size());
+                        ObjectStore store = life.open(crash.left().bucket());
+                        RecoveryPlan plan = RecoveryPlanner.plan(store);
+                        Restored restored =
+                                new Restored(
+                                        crash,
+                                        plan,
+                                        PlannedContent.read(store, plan, new Verdicts()));
+                        missed.removeIf(event -> event.isShownBy(restored));
+                        return missed.isEmpty()
+                                && plan.restoredUntil().filter(end::isBefore).isPresent();
+                    });
+        } catch (ConditionTimeoutException e) {
+            throw new AssertionError(
+                    "restoredUntil stands still, or events did not happen: " + missed, e);
+        }
+    }
+
+    /// Ends in the middle of the load, without a flush.
+    private Life live(int generation, RecordingBucket bucket, ClientHistory told, Part part)
+            throws Exception {
+        int restored = bucket.now().position();
+        try (Cluster cluster =
+                new Cluster(folder.resolve("life-" + generation), bucket, key(generation))) {
+            cluster.start();
+            int first = generation == 1 ? bucket.now().position() : restored;
+            Clients clients = new Clients(cluster.bootstrap(), bucket, told);
+            try (Operator operator = new Operator(cluster, clients, random.split())) {
+                if (generation == 1) {
+                    Topics.all().forEach(operator::create);
+                }
+                try (Workload _ = new Workload(clients, random)) {
+                    part.play(operator);
+                    assertThat(cluster.ends()).isEmpty();
+                    return new Life(bucket.end(), first, told, key(generation));
+                }
+            }
+        }
+    }
+}
