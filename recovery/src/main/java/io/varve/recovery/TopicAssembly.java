@@ -114,6 +114,7 @@ final class TopicAssembly {
         metadata = Optional.ofNullable(plans.remove(new PartitionId(Uuid.METADATA_TOPIC_ID, 0)));
         markDeleted();
         addUnknown();
+        completeAdopted();
         nameLeftOut();
     }
 
@@ -242,6 +243,24 @@ final class TopicAssembly {
                 PartitionId id = new PartitionId(topic.id(), entry.getKey());
                 if (!plans.containsKey(id)) {
                     shards.put(id, shardOf(entry.getValue()));
+                    unknown(document(topic), id).ifPresent(plan -> plans.put(id, plan));
+                }
+            }
+        }
+    }
+
+    /// The shards of an adopted topic's other partitions may not have journaled them yet. Clients
+    /// cannot use a topic that lacks partitions, so these open beside the adopted one.
+    private void completeAdopted() throws ObjectStoreException {
+        for (PartitionPlan adopted : List.copyOf(plans.values())) {
+            if (adopted.origin() != Origin.ADOPTED) {
+                continue;
+            }
+            TopicDocument topic = AdoptedTopics.document(adopted);
+            int count = Math.max(topic.partitions(), adopted.id().partition());
+            for (int number = 0; number < count; number++) {
+                PartitionId id = new PartitionId(adopted.id().topicId(), number);
+                if (shards.putIfAbsent(id, shardOf(adopted.id())) == null) {
                     unknown(topic, id).ifPresent(plan -> plans.put(id, plan));
                 }
             }
@@ -254,9 +273,9 @@ final class TopicAssembly {
                 : ShardDirectories.shardOf(registration.directories[0]).orElse(1);
     }
 
-    private Optional<PartitionPlan> unknown(TopicImage topic, PartitionId id)
+    private Optional<PartitionPlan> unknown(TopicDocument topic, PartitionId id)
             throws ObjectStoreException {
-        String prefix = BucketKeys.partitionPrefix(topic.name(), id);
+        String prefix = BucketKeys.partitionPrefix(topic.topicName(), id);
         if (!gone.contains(id) && store.list(prefix, "", 1).isEmpty()) {
             return Optional.of(
                     new PartitionPlan(
@@ -275,18 +294,18 @@ final class TopicAssembly {
                         Kind.MISSING_CHECKPOINT,
                         Severity.LOST,
                         prefix,
-                        topic.name(),
+                        topic.topicName(),
                         id,
                         0,
                         0,
                         "partition has objects in the bucket, but no shard knows it: topic="
-                                + topic.name()
+                                + topic.topicName()
                                 + ", partition="
                                 + id.partition()
                                 + ", shard="
                                 + shards.get(id)));
         try {
-            return ManifestStore.newest(store, topic.name(), id, sourceGeneration)
+            return ManifestStore.newest(store, topic.topicName(), id, sourceGeneration)
                     .map(manifest -> rebuilt(topic, id, manifest));
         } catch (CorruptObjectException e) {
             findings.add(
@@ -300,7 +319,7 @@ final class TopicAssembly {
     }
 
     /// The manifest of an undeleted or imported partition whose shard has not journaled it yet.
-    private Optional<PartitionManifest> justImported(TopicImage topic, PartitionId id)
+    private Optional<PartitionManifest> justImported(TopicDocument topic, PartitionId id)
             throws ObjectStoreException {
         Optional<ManifestRef> named =
                 RestoredRow.of(image.configs(), id)
@@ -309,14 +328,14 @@ final class TopicAssembly {
         try {
             return named.isEmpty()
                     ? Optional.empty()
-                    : ManifestStore.newest(store, topic.name(), id, sourceGeneration)
+                    : ManifestStore.newest(store, topic.topicName(), id, sourceGeneration)
                             .filter(newest -> newest.ref().equals(named.get()));
         } catch (CorruptObjectException _) {
             return Optional.empty();
         }
     }
 
-    private PartitionPlan rebuilt(TopicImage topic, PartitionId id, PartitionManifest manifest) {
+    private PartitionPlan rebuilt(TopicDocument topic, PartitionId id, PartitionManifest manifest) {
         PartitionState bare =
                 state(topic, id, manifest.logStart(), manifest.archivedEnd(), manifest.ref());
         PartitionState state =
@@ -337,11 +356,11 @@ final class TopicAssembly {
     }
 
     private PartitionState state(
-            TopicImage topic, PartitionId id, long logStart, long end, ManifestRef manifest) {
+            TopicDocument topic, PartitionId id, long logStart, long end, ManifestRef manifest) {
         return new PartitionState(
                 id,
-                topic.name(),
-                document(topic).toLine(),
+                topic.topicName(),
+                topic.toLine(),
                 0,
                 logStart,
                 end,

@@ -352,6 +352,24 @@ class RecoveryPlanTest {
     }
 
     @Test
+    void anAdoptedTopicHasAlsoThePartitionsThatNoJournalKnowsYet() throws Exception {
+        cluster.found(2);
+        cluster.createTopic("orders", 2, Map.of());
+        cluster.journalAll();
+        cluster.openPartitions(new TopicDocument("found", new Uuid(11, 12), 3, Map.of()));
+        cluster.append("found", 1, 3);
+        cluster.journal(2);
+
+        assertThat(run().run().isWhole()).isTrue();
+
+        assertThat(plan().topics())
+                .filteredOn(topic -> topic.name().equals("found") && !topic.adopted())
+                .flatExtracting(TopicPlan::partitions)
+                .extracting(PartitionPlan::endOffset)
+                .containsExactly(0L, 3L, 0L);
+    }
+
+    @Test
     void aPartitionThatWasMovingIsTakenFromTheShardThatKnowsMoreOfIt() throws Exception {
         live();
         cluster.segment(orders());
