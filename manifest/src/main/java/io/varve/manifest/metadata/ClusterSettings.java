@@ -150,7 +150,7 @@ public record ClusterSettings(MetadataImage image, SortedMap<Integer, BrokerSett
         SortedMap<String, String> values = new TreeMap<>(defaults);
         ServerTopicConfigSynonyms.ALL_TOPIC_CONFIG_SYNONYMS.forEach((key, synonyms) -> {
             for (ConfigSynonym synonym : synonyms) {
-                String text = own.getOrDefault(synonym.name(), cluster.get(synonym.name()));
+                String text = (own.containsKey(synonym.name()) ? own : cluster).get(synonym.name());
                 if (text != null) {
                     values.put(
                             key,
