@@ -17,9 +17,6 @@ import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.metadata.MetadataFold;
 import io.varve.manifest.metadata.MetadataRecords;
 import io.varve.manifest.metadata.ShardDirectories;
-import io.varve.manifest.metadata.ShardRow;
-import io.varve.manifest.metadata.ShardTable;
-import io.varve.manifest.metadata.Tick;
 import io.varve.manifest.pack.ControlFact;
 import io.varve.manifest.pack.PackFacts;
 import io.varve.manifest.pack.PackKind;
@@ -46,7 +43,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -104,7 +100,7 @@ final class BucketBuilder {
             this.id = id;
         }
 
-        private SectionBuilder section(PartitionId partition) {
+        SectionBuilder section(PartitionId partition) {
             return sections.computeIfAbsent(partition, id -> writer.section(ledger(id)));
         }
 
@@ -417,68 +413,6 @@ final class BucketBuilder {
             journaledEnds.put(id, ledger.highWatermark());
             journaledStarts.put(id, ledger.logStart());
         });
-    }
-
-    /// Ships all shards and records their ends, as the controller does.
-    void tick() throws IOException {
-        journalAll();
-        SortedMap<ShardId, Long> ends = new TreeMap<>();
-        List<ApiMessage> records = new ArrayList<>();
-        for (Shard shard : shards.tailMap(1).values()) {
-            ends.put(shard.id, shard.journaledIndex);
-            ShardRow row =
-                    ShardRow.born(
-                            shard.id.shard(),
-                            shard.id.incarnation(),
-                            List.of(new ShardRow.Replica(1, Uuid.ONE_UUID)));
-            records.add(ShardTable.record(row).message());
-        }
-        records.add(new Tick(clock.millis(), 1, ends).record().message());
-        metadata(records);
-        journal(0);
-    }
-
-    /// The first half of a move: a new shard has the partition in its first checkpoint.
-    void beginMove(PartitionId id) throws IOException {
-        journalAll();
-        segment(id);
-        PartitionState state = shardOf(id).ledger(id).snapshot();
-        Shard to = new Shard(new ShardId(generation, shards.lastKey() + 1, 1));
-        to.ledgers.put(
-                id,
-                PartitionLedger.from(
-                        new PartitionState(
-                                id,
-                                state.topicName(),
-                                state.topicRecord(),
-                                state.baseEpoch() + 2,
-                                state.logStart(),
-                                state.archivedEnd(),
-                                state.highWatermark(),
-                                state.manifest(),
-                                state.epochs(),
-                                List.of(),
-                                state.producers())));
-        shards.put(to.id.shard(), to);
-        checkpoint(to.id.shard());
-    }
-
-    /// The second half: the old shard lets the partition go.
-    void endMove(PartitionId id) throws IOException {
-        Shard from = shardOf(id);
-        PartitionLedger ledger = from.ledger(id);
-        from.section(id)
-                .fact(new ControlFact.Closed(ledger.highWatermark(), ControlFact.Closed.MOVED));
-        from.ledgers.remove(id);
-        from.closed.add(ShardCheckpoint.ClosedPartition.moved(id, ledger.topicName()));
-        from.index++;
-        journal(from.id.shard());
-    }
-
-    /// As a checkpoint does when segments hold all that a shard's journals have.
-    void doomJournals(int number) throws IOException {
-        shard(number).journals.clear();
-        checkpoint(number);
     }
 
     /// The shard's state at the end of its newest journal; nothing may be waiting.

@@ -34,14 +34,14 @@ class CopiedBucketTest {
     private void live() throws Exception {
         cluster.transact(true, 1, 2);
         bucket.append("plain", 1, 10);
-        bucket.tick();
+        ClusterEvents.tick(bucket);
         for (PartitionId id :
                 List.of(bucket.id("orders", 1), bucket.id("plain", 1), bucket.id("orders", 2))) {
             bucket.segment(id);
         }
         bucket.checkpoint(0);
-        bucket.doomJournals(2);
-        bucket.doomJournals(3);
+        ClusterEvents.doomJournals(bucket, 2);
+        ClusterEvents.doomJournals(bucket, 3);
     }
 
     private void copy(Predicate<String> keys) throws Exception {

@@ -33,7 +33,7 @@ class RestoreAtTickTest {
         cluster.transact(true, 1, 2);
         bucket.append("plain", 1, 10);
         bucket.commitOffset("g", "plain", 1, 4);
-        bucket.tick();
+        ClusterEvents.tick(bucket);
     }
 
     private RecoveryPlan plan() throws Exception {
@@ -72,7 +72,7 @@ class RestoreAtTickTest {
         cluster.begin(1, 2);
         cluster.decide(true, 1, 2);
         cluster.marker(true, 1);
-        bucket.tick();
+        ClusterEvents.tick(bucket);
 
         assertThat(
                         plan().shards().get(3).openings().stream()
@@ -117,7 +117,7 @@ class RestoreAtTickTest {
     @Test
     void aSegmentThatReachesIntoATransactionOpenAtTheTickIsNotUsed() throws Exception {
         cluster.begin(1, 2);
-        bucket.tick();
+        ClusterEvents.tick(bucket);
         bucket.segment(
                 bucket.id("orders", 1)); // as one that ended at its size limit, after the commit
 
@@ -132,7 +132,7 @@ class RestoreAtTickTest {
         restoreAndOpen();
         bucket.append("orders", 1, 1);
         bucket.append("orders", 1, 7);
-        bucket.tick();
+        ClusterEvents.tick(bucket);
 
         Restored.matches(cluster.store, plan(), bucket);
         restoreAndOpen();
@@ -143,8 +143,8 @@ class RestoreAtTickTest {
     void aPartitionThatMovedAfterTheTickStaysBehindItsLaterTransactions() throws Exception {
         PartitionId id = bucket.id("orders", 1);
         cluster.transact(true, 1, 2);
-        bucket.beginMove(id);
-        bucket.endMove(id);
+        ClusterEvents.beginMove(bucket, id);
+        ClusterEvents.endMove(bucket, id);
 
         assertThat(partition(plan(), "orders", 1).endOffset()).isEqualTo(2);
         assertThat(carrierOf(id)).isEqualTo(2);
@@ -153,8 +153,8 @@ class RestoreAtTickTest {
     @Test
     void plainRecordsInTheNewShardOfAMoveComeBack() throws Exception {
         PartitionId id = bucket.id("plain", 1);
-        bucket.beginMove(id);
-        bucket.endMove(id);
+        ClusterEvents.beginMove(bucket, id);
+        ClusterEvents.endMove(bucket, id);
         bucket.append("plain", 1, 5);
         bucket.journalAll();
 
@@ -167,7 +167,7 @@ class RestoreAtTickTest {
         cluster = new TransactionalCluster(false);
         bucket = cluster.bucket;
         bucket.append("orders", 1, 200);
-        bucket.beginMove(bucket.id("orders", 1));
+        ClusterEvents.beginMove(bucket, bucket.id("orders", 1));
 
         assertThat(carrierOf(bucket.id("orders", 1))).isEqualTo(bucket.shards.lastKey());
     }

@@ -15,7 +15,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.metadata.ConfigRecord;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.image.ConfigurationImage;
 import org.apache.kafka.image.ConfigurationsImage;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
@@ -51,15 +50,6 @@ public record Tick(long timeMs, long tookMs, SortedMap<ShardId, Long> ends) {
     public static Optional<Tick> of(ConfigurationsImage configs) {
         return Optional.ofNullable(configs.configMapForResource(RESOURCE).get(KEY))
                 .map(Tick::fromLine);
-    }
-
-    /// The tick that a metadata record holds, if it holds one.
-    ///
-    /// @throws CorruptObjectException the row cannot be read
-    public static Optional<Tick> in(ApiMessage record) {
-        return record instanceof ConfigRecord config && isRecord(config)
-                ? Optional.ofNullable(config.value()).map(Tick::fromLine)
-                : Optional.empty();
     }
 
     /// Whether a record is one of [#record]: a restore leaves them out, its shards are new.
