@@ -86,7 +86,7 @@ public record Finding(
         RETENTION_OVERDUE(
                 "nothing is lost; the brokers' logs say why retention does not delete the records"),
         TORN_TRANSACTION(
-                "the bucket has no cut over all shards, so this cannot be mended from it: after the restore, compare the last records of these partitions and the producer's group offsets before the application goes on"),
+                "the shards are restored to different moments: after the restore, compare the last records of these partitions and the producer's group offsets before the application goes on"),
         FOREIGN_OBJECT("nothing to do: Varve ignores it"),
         VERSION_TOO_NEW("use the version of Varve that wrote it, or a later one");
 
