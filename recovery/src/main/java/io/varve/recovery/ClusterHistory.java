@@ -2,6 +2,7 @@
 package io.varve.recovery;
 
 import io.varve.manifest.PartitionId;
+import io.varve.manifest.ShardId;
 import io.varve.manifest.checkpoint.JournalRef;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.key.ObjectName;
@@ -9,6 +10,8 @@ import io.varve.manifest.metadata.MetadataFold;
 import io.varve.manifest.state.PartitionLedger;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Finding.Kind;
+import io.varve.recovery.Finding.Severity;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +74,58 @@ record ClusterHistory(
         return more > 0
                 && !from.shard().stopped().containsKey(from.ledger().id())
                 && AfterTick.isPlain(to.ledger().topicName(), to.ledger().producers());
+    }
+
+    /// Shards that a cluster which has lived must have.
+    List<Finding> missingShards(ObjectStore store) throws ObjectStoreException {
+        List<Finding> findings = new ArrayList<>();
+        Lineage lineage = survey.lineage();
+        if (shards.isEmpty() && !store.list(BucketKeys.TOPICS_PREFIX, "", 1).isEmpty()) {
+            String prefix = BucketKeys.shardsPrefix(lineage.source());
+            findings.add(
+                    Finding.of(
+                            Kind.MISSING_CHECKPOINT,
+                            Severity.LOST,
+                            prefix,
+                            "topics have objects and there is no shard at all: prefix=" + prefix));
+        }
+        boolean any =
+                shards.stream()
+                        .anyMatch(history ->
+                                history.shard().isMetadata() && !history.ledgers().isEmpty());
+        // a shard that only END was put into never journaled anything
+        boolean lived =
+                shards.stream()
+                        .anyMatch(history ->
+                                history.closeIndex() > 0 || history.checkpointIndex().isPresent());
+        if (!any && lived) {
+            String prefix =
+                    BucketKeys.shardPrefix(
+                            new ShardId(lineage.source(), ShardId.METADATA_SHARD, 0));
+            findings.add(
+                    Finding.of(
+                            Kind.MISSING_CHECKPOINT,
+                            Severity.LOST,
+                            prefix,
+                            "no metadata: topics are known from their partitions only: prefix="
+                                    + prefix));
+        }
+        return findings;
+    }
+
+    List<ShardEnd> ends() {
+        return shards.stream()
+                .map(shard ->
+                        new ShardEnd(
+                                shard.ledgers().values().stream()
+                                        .collect(
+                                                Collectors.toMap(
+                                                        PartitionLedger::id,
+                                                        PartitionLedger::highWatermark)),
+                                shard.refs().stream().map(JournalRef::key).toList(),
+                                shard.gone(),
+                                shard.lastFrameTimeMs()))
+                .toList();
     }
 
     /// Reads a topic's partitions side by side.

@@ -4,7 +4,6 @@ package io.varve.recovery;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.ShardId;
 import io.varve.manifest.checkpoint.ShardCheckpoint;
-import io.varve.manifest.checkpoint.ShardCheckpoint.ClosedPartition;
 import io.varve.manifest.metadata.DrainedBrokers;
 import io.varve.manifest.metadata.MetadataRecords;
 import io.varve.manifest.metadata.PartitionMove;
@@ -15,11 +14,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
@@ -28,67 +27,49 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 /// Lays out the shards of the generation that a restore makes: the partitions of each, and its
 /// first checkpoint. Owner: the planner's thread.
 final class FirstShards {
-    private final ClusterHistory history;
-    private final Lineage lineage;
-    private final TopicAssembly assembly;
+    private final BucketSnapshot snapshot;
     private final TransactionDecisions decisions;
     private final long offsetGap;
 
-    FirstShards(
-            ClusterHistory history,
-            TopicAssembly assembly,
-            TransactionDecisions decisions,
-            long offsetGap) {
-        this.history = history;
-        this.lineage = history.survey().lineage();
-        this.assembly = assembly;
+    FirstShards(BucketSnapshot snapshot, TransactionDecisions decisions, long offsetGap) {
+        this.snapshot = snapshot;
         this.decisions = decisions;
         this.offsetGap = offsetGap;
     }
 
-    /// @param data all partitions but the metadata's
+    /// @param partitions all of the snapshot, with their new epochs
     /// @param settings further records of the metadata
     /// @return by number, without a gap
-    List<ShardPlan> plan(
-            List<TopicPlan> topics,
-            Optional<PartitionPlan> metadata,
-            List<PartitionPlan> data,
-            List<byte[]> settings,
-            int firstEpoch) {
-        TreeMap<Integer, ShardHistory> known = new TreeMap<>();
-        history.shards().forEach(shard -> known.put(shard.shard().shard(), shard));
-        int highest = known.isEmpty() ? 1 : Math.max(1, known.lastKey());
-        for (PartitionPlan partition : data) {
-            highest = Math.max(highest, assembly.shardOf(partition.id()));
-        }
+    List<ShardPlan> plan(List<PartitionPlan> partitions, List<byte[]> settings, int firstEpoch) {
+        Map<Integer, ShardSnapshot> known = new HashMap<>();
+        snapshot.shards().forEach(shard -> known.put(shard.shard().shard(), shard));
+        Map<Integer, List<PartitionPlan>> carried =
+                partitions.stream()
+                        .sorted(Comparator.comparing(PartitionPlan::id))
+                        .collect(
+                                Collectors.groupingBy(
+                                        partition -> snapshot.shardOf(partition.id())));
+        List<byte[]> metadata =
+                Stream.concat(
+                                snapshot.metadataRecords().stream()
+                                        .filter(record -> !ofOldCluster(record))
+                                        .map(record -> asRestored(record, firstEpoch)),
+                                settings.stream())
+                        .toList();
+        int highest =
+                Stream.concat(known.keySet().stream(), carried.keySet().stream())
+                        .reduce(1, Math::max);
         List<ShardPlan> plans = new ArrayList<>();
         for (int number = 0; number <= highest; number++) {
-            int shard = number;
-            List<PartitionPlan> own = new ArrayList<>();
-            List<byte[]> records = List.of();
-            if (number == ShardId.METADATA_SHARD) {
-                metadata.ifPresent(own::add);
-                records = new ArrayList<>(metadataRecords(topics, firstEpoch));
-                records.addAll(settings);
-            }
-            data.stream().filter(plan -> assembly.shardOf(plan.id()) == shard).forEach(own::add);
-            own.sort(Comparator.comparing(PartitionPlan::id));
-            plans.add(shard(number, Optional.ofNullable(known.get(number)), own, records));
+            ShardId id = new ShardId(snapshot.lineage().source(), number, 0);
+            plans.add(
+                    shard(
+                            known.getOrDefault(
+                                    number, ShardSnapshot.empty(id, snapshot.restoredUntil())),
+                            carried.getOrDefault(number, List.of()),
+                            id.isMetadata() ? metadata : List.of()));
         }
         return plans;
-    }
-
-    private List<byte[]> metadataRecords(List<TopicPlan> topics, int firstEpoch) {
-        List<byte[]> records = new ArrayList<>();
-        history.metadata().records().stream()
-                .filter(record -> !ofOldCluster(record))
-                .forEach(records::add);
-        records.addAll(
-                AdoptedTopics.records(
-                        history.metadata().image().topics(),
-                        topics.stream().filter(TopicPlan::adopted).toList(),
-                        partition -> assembly.shardOf(partition.id())));
-        return records.stream().map(record -> asRestored(record, firstEpoch)).toList();
     }
 
     /// Brokers know from the metadata which shard has a partition, and its leader epoch. The old
@@ -98,7 +79,7 @@ final class FirstShards {
         if (!(known.message() instanceof PartitionRecord partition)) {
             return record;
         }
-        int shard = assembly.shardOf(new PartitionId(partition.topicId(), partition.partitionId()));
+        int shard = snapshot.shardOf(new PartitionId(partition.topicId(), partition.partitionId()));
         return MetadataRecords.serialize(
                 new ApiMessageAndVersion(
                         partition
@@ -126,55 +107,33 @@ final class FirstShards {
     }
 
     private ShardPlan shard(
-            int number,
-            Optional<ShardHistory> old,
-            List<PartitionPlan> partitions,
-            List<byte[]> records) {
+            ShardSnapshot old, List<PartitionPlan> partitions, List<byte[]> metadata) {
         List<RestoredOpening> openings =
                 partitions.stream()
                         .map(plan -> RestoredOpening.of(plan, offsetGap, decisions))
                         .toList();
-        ShardId from =
-                old.map(ShardHistory::shard)
-                        .orElseGet(() -> new ShardId(lineage.source(), number, 0));
-        FirstJournals journals =
-                FirstJournals.of(old.orElse(null), partitions, history.journalOrder());
         ShardCheckpoint first =
                 new ShardCheckpoint(
-                        lineage.identity().clusterId(),
-                        new ShardId(lineage.target(), number, 0),
+                        snapshot.lineage().identity().clusterId(),
+                        new ShardId(snapshot.lineage().target(), old.shard().shard(), 0),
                         0,
                         0,
-                        old.map(ShardHistory::lastFrameTimeMs).orElse(0L),
+                        old.lastFrameTimeMs(),
                         openings.stream().map(RestoredOpening::opened).toList(),
-                        old.map(shard -> closed(shard, partitions)).orElse(List.of()),
-                        journals.refs(),
-                        old.map(ShardHistory::doomed).orElse(List.of()),
-                        records);
+                        old.gone(),
+                        old.journals().refs(),
+                        old.doomed(),
+                        metadata);
         return new ShardPlan(
-                from,
-                old.map(ShardHistory::checkpointIndex).orElse(OptionalLong.empty()),
-                old.map(ShardHistory::endIndex).orElse(0L),
-                old.map(ShardHistory::closeIndex).orElse(0L),
-                old.map(ShardHistory::closed).orElse(false),
-                old.map(ShardHistory::closable).orElse(true),
-                old.flatMap(history::restoredUntil).or(history::restoredUntil),
+                old.shard(),
+                old.checkpointIndex(),
+                old.endIndex(),
+                old.closeIndex(),
+                old.closed(),
+                old.closable(),
+                old.restoredUntil(),
                 openings,
-                journals,
+                old.journals(),
                 first);
-    }
-
-    /// A partition that is restored in another shard has moved; one that is restored here has not.
-    private static List<ClosedPartition> closed(
-            ShardHistory shard, List<PartitionPlan> partitions) {
-        Map<PartitionId, ClosedPartition> closed = new TreeMap<>();
-        shard.ledgers()
-                .forEach((id, ledger) ->
-                        closed.put(id, ClosedPartition.moved(id, ledger.topicName())));
-        shard.gone().forEach(gone -> closed.put(gone.id(), gone));
-        partitions.stream()
-                .filter(partition -> shard.ledgers().containsKey(partition.id()))
-                .forEach(partition -> closed.remove(partition.id()));
-        return List.copyOf(closed.values());
     }
 }

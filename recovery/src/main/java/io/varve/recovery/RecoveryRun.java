@@ -255,13 +255,13 @@ public final class RecoveryRun {
     private Optional<List<JournalRef>> copy(ShardPlan plan, ShardId shard, List<JournalRef> named)
             throws ObjectStoreException, RecoveryException {
         try {
-            return plan.journals()
-                    .put(
-                            store,
-                            plan.first().clusterId(),
-                            shard,
-                            named,
-                            plan.first().lastFrameTimeMs());
+            return JournalCopies.put(
+                    plan.journals().copied(),
+                    store,
+                    plan.first().clusterId(),
+                    shard,
+                    named,
+                    plan.first().lastFrameTimeMs());
         } catch (CorruptObjectException e) {
             throw new RecoveryException(
                     "a journal that must be copied is damaged: "

@@ -29,7 +29,7 @@ public record ShardPlan(
         boolean closable,
         Optional<Instant> restoredUntil,
         List<RestoredOpening> openings,
-        FirstJournals journals,
+        NeededJournals journals,
         ShardCheckpoint first) {
     public ShardPlan {
         openings = List.copyOf(openings);

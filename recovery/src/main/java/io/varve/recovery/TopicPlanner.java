@@ -35,7 +35,8 @@ public final class TopicPlanner {
     public static List<TopicSource> plan(ObjectStore store, List<String> wanted)
             throws ObjectStoreException, RecoveryException {
         try {
-            return new Planning(store, Lineage.read(store)).plan(wanted);
+            return new Planning(BucketSnapshot.forTopics(store, BucketSurvey.read(store)))
+                    .plan(wanted);
         } catch (CorruptObjectException e) {
             throw RecoveryException.damaged(e);
         }
@@ -73,21 +74,13 @@ public final class TopicPlanner {
     }
 
     private static final class Planning {
-        private final ObjectStore store;
-        private final Lineage lineage;
-        private final List<Finding> findings = new ArrayList<>();
-        private final ClusterHistory history;
+        private final BucketSnapshot snapshot;
         private final TreeMap<String, TopicPlan> alive = new TreeMap<>();
         private final TreeMap<Uuid, Life> lives = new TreeMap<>();
-        private Optional<PartitionPlan> metadata = Optional.empty();
         private @Nullable List<Uuid> deletions;
 
-        Planning(ObjectStore store, Lineage lineage) throws ObjectStoreException {
-            this.store = store;
-            this.lineage = lineage;
-            this.history =
-                    new TickChoice(store, BucketSurvey.read(store, lineage), true)
-                            .read(false, findings);
+        Planning(BucketSnapshot snapshot) {
+            this.snapshot = snapshot;
         }
 
         List<TopicSource> plan(List<String> wanted) throws ObjectStoreException, RecoveryException {
@@ -99,16 +92,14 @@ public final class TopicPlanner {
             return sources;
         }
 
-        private void read() throws ObjectStoreException {
-            TopicAssembly assembly = history.assemble(store, findings);
-            metadata = assembly.metadata();
-            assembly.topics().forEach(topic -> alive.put(topic.name(), topic));
+        private void read() {
+            snapshot.topics().forEach(topic -> alive.put(topic.name(), topic));
             Set<Uuid> known = new HashSet<>();
             alive.values().forEach(topic -> known.add(topic.id()));
-            for (PartitionPlan plan : assembly.deleted()) {
+            for (PartitionPlan plan : snapshot.deleted()) {
                 life(plan.topicName(), plan.id()).open.put(plan.id().partition(), plan);
             }
-            for (ShardHistory shard : history.shards()) {
+            for (ShardSnapshot shard : snapshot.shards()) {
                 for (ClosedPartition left : shard.gone()) {
                     if (!left.moved() && !known.contains(left.id().topicId())) {
                         life(left.topicName(), left.id()).closed.put(left.id().partition(), left);
@@ -135,7 +126,9 @@ public final class TopicPlanner {
                         topic,
                         false,
                         Optional.empty(),
-                        findings.stream().filter(finding -> isOf(finding, topic)).toList());
+                        snapshot.findings().stream()
+                                .filter(finding -> isOf(finding, topic))
+                                .toList());
             }
             return deleted(find(wanted));
         }
@@ -143,15 +136,14 @@ public final class TopicPlanner {
         private TopicSource source(
                 TopicPlan topic, boolean deleted, Optional<Instant> deletedAt, List<Finding> own)
                 throws ObjectStoreException {
-            TopicTransactions transactions =
-                    TopicTransactions.of(store, history, List.copyOf(alive.values()), topic);
+            TopicTransactions transactions = snapshot.transactionsOf(topic);
             return new TopicSource(
                     topic,
                     deleted,
                     deletedAt,
                     Stream.concat(own.stream(), transactions.findings().stream()).toList(),
                     namesakes(topic),
-                    ClusterSettings.of(history.metadata().image()),
+                    ClusterSettings.of(snapshot.metadata()),
                     transactions.committed());
         }
 
@@ -179,7 +171,7 @@ public final class TopicPlanner {
         private Comparator<Life> byDeletion() throws ObjectStoreException {
             if (deletions == null) {
                 try {
-                    deletions = DeletedTopics.inOrder(store, metadata);
+                    deletions = snapshot.deletions();
                 } catch (CorruptObjectException _) {
                     deletions = List.of();
                 }
@@ -220,17 +212,15 @@ public final class TopicPlanner {
         }
 
         private TopicSource deleted(Life life) throws ObjectStoreException, RecoveryException {
-            ClosedTopic topic =
-                    new ClosedTopic(
-                            store, lineage, life.name, life.id, life.open, history.shards());
-            TopicPlan plan = topic.plan(life.closed);
+            BucketSnapshot.Deleted topic =
+                    snapshot.deletedTopic(life.name, life.id, life.open, life.closed);
             List<Finding> all =
                     new ArrayList<>(
-                            findings.stream()
+                            snapshot.findings().stream()
                                     .filter(finding -> isDeletedOf(finding, life))
                                     .toList());
             all.addAll(topic.findings());
-            return source(plan, true, life.deletedAt(), all);
+            return source(topic.topic(), true, life.deletedAt(), all);
         }
 
         private static boolean isDeletedOf(Finding finding, Life life) {

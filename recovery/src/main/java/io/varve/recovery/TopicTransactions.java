@@ -33,12 +33,13 @@ record TopicTransactions(Map<PartitionId, Set<Long>> committed, List<Finding> fi
         TransactionDecisions decisions =
                 TransactionDecisions.about(topic.partitions(), history.tick() != null && !closed);
         List<Finding> findings = new ArrayList<>();
+        List<ShardEnd> ends = history.ends();
         if (!decisions.isEmpty()) {
             history.readTopic(
                             store,
                             alive,
                             TransactionDecisions.TOPIC,
-                            plan -> decisions.sink(plan, history.shards()))
+                            plan -> decisions.sink(plan, ends))
                     .forEach((_, failure) ->
                             findings.add(
                                     mayBeTorn(
@@ -80,7 +81,7 @@ record TopicTransactions(Map<PartitionId, Set<Long>> committed, List<Finding> fi
                     TornTransactions.find(
                             store,
                             history.survey().lineage().source(),
-                            history.shards(),
+                            ends,
                             withCoordinators,
                             decisions));
         } else if (isCutShort(history, topic)) {

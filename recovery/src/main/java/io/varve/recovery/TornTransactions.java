@@ -43,7 +43,7 @@ final class TornTransactions {
 
     private static final String UNKNOWN_ID = "unknown";
 
-    private final List<ShardHistory> shards;
+    private final List<ShardEnd> shards;
     private final TransactionalPartitions partitions;
     private final TransactionDecisions decisions;
     private final List<CoordinatorHistory> coordinators = new ArrayList<>();
@@ -66,7 +66,7 @@ final class TornTransactions {
     }
 
     private TornTransactions(
-            List<ShardHistory> shards,
+            List<ShardEnd> shards,
             TransactionalPartitions partitions,
             TransactionDecisions decisions) {
         this.shards = shards;
@@ -81,7 +81,7 @@ final class TornTransactions {
     static List<Finding> find(
             ObjectStore store,
             int generation,
-            List<ShardHistory> shards,
+            List<ShardEnd> shards,
             List<TopicPlan> topics,
             TransactionDecisions decisions)
             throws ObjectStoreException {
@@ -111,12 +111,7 @@ final class TornTransactions {
             coordinators.add(history);
             content.add(plan.withoutLost(), history);
         }
-        var _ =
-                content.read(
-                        shards.stream()
-                                .flatMap(shard -> shard.journals().stream())
-                                .map(journal -> journal.ref().key())
-                                .toList());
+        var _ = content.read(shards.stream().flatMap(shard -> shard.journals().stream()).toList());
     }
 
     private Optional<CoordinatorHistory> coordinatorOf(long producerId) {
@@ -170,7 +165,7 @@ final class TornTransactions {
     private boolean endsLongAfter(PartitionPlan partition, long timeMs) {
         return shards.stream()
                 .anyMatch(shard ->
-                        shard.ledgers().containsKey(partition.id())
+                        shard.endOffsets().containsKey(partition.id())
                                 && shard.lastFrameTimeMs() - timeMs > FORGOTTEN_MS);
     }
 

@@ -2,7 +2,6 @@
 package io.varve.recovery;
 
 import io.varve.manifest.batch.BatchHeader;
-import io.varve.manifest.state.PartitionLedger;
 import io.varve.manifest.state.ProducerState;
 import io.varve.recovery.CoordinatorEntry.Producer;
 import java.util.List;
@@ -73,27 +72,22 @@ final class TransactionDecisions {
     /// are in one of them.
     ///
     /// @param shards tell which partitions end together with this one; not used at a cut
-    PartitionContent.BatchSink sink(PartitionPlan partition, List<ShardHistory> shards) {
+    PartitionContent.BatchSink sink(PartitionPlan partition, List<ShardEnd> shards) {
         return new Coordinator(partition, shards);
     }
 
     /// Whether two partitions are restored to the end of the same shard's journals.
-    static boolean endTogether(List<ShardHistory> shards, PartitionPlan one, PartitionPlan other) {
-        return shards.stream().anyMatch(shard -> endsWith(shard, one) && endsWith(shard, other));
-    }
-
-    private static boolean endsWith(ShardHistory shard, PartitionPlan partition) {
-        PartitionLedger ledger = shard.ledgers().get(partition.id());
-        return ledger != null && ledger.highWatermark() == partition.endOffset();
+    static boolean endTogether(List<ShardEnd> shards, PartitionPlan one, PartitionPlan other) {
+        return shards.stream().anyMatch(shard -> shard.ends(one) && shard.ends(other));
     }
 
     /// One partition of the topic.
     private final class Coordinator implements PartitionContent.BatchSink {
         private final PartitionPlan plan;
-        private final List<ShardHistory> shards;
+        private final List<ShardEnd> shards;
         private long readEnd;
 
-        Coordinator(PartitionPlan plan, List<ShardHistory> shards) {
+        Coordinator(PartitionPlan plan, List<ShardEnd> shards) {
             this.plan = plan;
             this.shards = shards;
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.recovery;
 
+import io.varve.manifest.generation.Cut;
 import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.state.ProducerBatch;
 import io.varve.manifest.state.ProducerState;
@@ -50,7 +51,7 @@ final class TransactionalPartitions {
 
     /// @param generation that is restored; producers of earlier ones are left out
     TransactionalPartitions(List<TopicPlan> topics, int generation) {
-        firstProducerId = generation == 1 ? 0 : RecoveryPlanner.firstProducerId(generation);
+        firstProducerId = generation == 1 ? 0 : Cut.firstProducerIdOf(generation);
         for (TopicPlan topic : topics) {
             if (topic.name().equals(TransactionDecisions.TOPIC)) {
                 coordinators.addAll(topic.partitions());

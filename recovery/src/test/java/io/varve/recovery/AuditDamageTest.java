@@ -477,6 +477,12 @@ class AuditDamageTest {
                         Kind.MISSING_CHECKPOINT,
                         Kind.DOOMED_OVERDUE,
                         Kind.RETENTION_OVERDUE));
+        tried.addAll( // only the plan of a restore reports these
+                List.of(
+                        Kind.AFTER_TICK,
+                        Kind.INCOMPLETE_TICK,
+                        Kind.UNKNOWN_TOPIC,
+                        Kind.TORN_TRANSACTION));
         assertThat(tried).containsExactlyInAnyOrder(Kind.values());
     }
 }

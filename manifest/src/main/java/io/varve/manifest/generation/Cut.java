@@ -50,4 +50,9 @@ public record Cut(
         partitions = List.copyOf(partitions);
         loweredOffsets = List.copyOf(loweredOffsets);
     }
+
+    /// No lower producer id is given out in a restored generation.
+    public static long firstProducerIdOf(int generation) {
+        return (long) generation << 40;
+    }
 }

@@ -16,7 +16,6 @@ import io.varve.objectstore.ObjectStoreException;
 import io.varve.recovery.PartitionPlan;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.RecoveryPlan;
-import io.varve.recovery.RecoveryPlanner;
 import io.varve.recovery.ShardPlan;
 import java.time.InstantSource;
 import java.util.List;
@@ -110,7 +109,7 @@ final class DocumentRepair {
                         clock.millis(),
                         List.of(),
                         List.of(),
-                        RecoveryPlanner.firstProducerId(generation),
+                        Cut.firstProducerIdOf(generation),
                         List.of(),
                         "nothing was restored into it");
         return new Way.Possible(

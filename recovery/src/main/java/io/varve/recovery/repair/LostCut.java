@@ -18,7 +18,6 @@ import io.varve.manifest.state.PartitionState;
 import io.varve.manifest.whole.WholeObjects;
 import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStoreException;
-import io.varve.recovery.RecoveryPlanner;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -70,7 +69,7 @@ final class LostCut {
                                 claim.map(GenerationClaim::claimedAtMs).orElse(nowMs),
                                 shards,
                                 partitions,
-                                RecoveryPlanner.firstProducerId(generation),
+                                Cut.firstProducerIdOf(generation),
                                 List.of(),
                                 null));
     }
