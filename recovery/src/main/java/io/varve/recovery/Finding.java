@@ -107,11 +107,11 @@ public record Finding(
         }
     }
 
-    static Finding of(Kind kind, Severity severity, String key, String message) {
+    public static Finding of(Kind kind, Severity severity, String key, String message) {
         return new Finding(kind, severity, key, null, null, null, null, message);
     }
 
-    static Finding of(
+    public static Finding of(
             Kind kind,
             Severity severity,
             String key,

@@ -18,7 +18,7 @@ public final class RecoveryException extends Exception {
     }
 
     /// An object without which nothing can be planned is damaged.
-    static RecoveryException damaged(CorruptObjectException e) {
+    public static RecoveryException damaged(CorruptObjectException e) {
         return new RecoveryException(
                 "the bucket is damaged: "
                         + e.getMessage()

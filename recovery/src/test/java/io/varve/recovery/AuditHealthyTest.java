@@ -9,6 +9,8 @@ import io.varve.recovery.audit.Audit;
 import io.varve.recovery.audit.AuditLevel;
 import io.varve.recovery.audit.AuditOptions;
 import io.varve.recovery.audit.AuditReport;
+import io.varve.recovery.restore.RecoveryOptions;
+import io.varve.recovery.restore.RecoveryRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

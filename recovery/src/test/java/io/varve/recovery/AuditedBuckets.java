@@ -6,6 +6,8 @@ import io.varve.manifest.generation.ClusterFiles;
 import io.varve.manifest.partition.ManifestStore;
 import io.varve.manifest.topic.TopicDocument;
 import io.varve.objectstore.memory.MemoryObjectStore;
+import io.varve.recovery.restore.RecoveryOptions;
+import io.varve.recovery.restore.RecoveryRun;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

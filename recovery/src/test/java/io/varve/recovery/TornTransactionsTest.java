@@ -5,6 +5,10 @@ import static io.varve.recovery.TransactionalCluster.OFFSETS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.manifest.generation.ClusterFiles;
+import io.varve.recovery.restore.RecoveryPlan;
+import io.varve.recovery.restore.RecoveryPlanner;
+import io.varve.recovery.restore.RecoveryReport;
+import io.varve.recovery.restore.RestoredOpening;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -6,6 +6,11 @@ import static io.varve.manifest.state.BatchFacts.Kind.COMMIT_MARKER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.manifest.state.BatchFacts;
+import io.varve.recovery.content.PartitionContent;
+import io.varve.recovery.content.PartitionPlan;
+import io.varve.recovery.restore.RecoveryPlan;
+import io.varve.recovery.restore.RecoveryPlanner;
+import io.varve.recovery.transactions.TransactionDecisions;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -7,8 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.manifest.batch.Batches;
 import io.varve.manifest.generation.ClusterFiles;
 import io.varve.manifest.state.PartitionState;
-import io.varve.recovery.Verification.Mismatch;
-import io.varve.recovery.Verification.What;
+import io.varve.recovery.content.PartitionContent;
+import io.varve.recovery.content.TopicPlan;
+import io.varve.recovery.restore.RecoveryPlan;
+import io.varve.recovery.restore.RecoveryPlanner;
+import io.varve.recovery.verify.ClusterView;
+import io.varve.recovery.verify.RecoveryVerify;
+import io.varve.recovery.verify.Verification.Mismatch;
+import io.varve.recovery.verify.Verification.What;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.internals.Topic;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,7 +54,7 @@ class TransactionVerifyTest {
         cluster.transact(true, 1, 2);
         cluster.journal(1);
         Served later = new Served(cluster);
-        later.compacted.add(GroupOffsets.TOPIC + "-3@0");
+        later.compacted.add(Topic.GROUP_METADATA_TOPIC_NAME + "-3@0");
 
         assertThat(later.mismatches()).isEmpty();
     }

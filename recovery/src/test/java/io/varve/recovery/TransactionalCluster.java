@@ -3,6 +3,10 @@ package io.varve.recovery;
 
 import io.varve.manifest.PartitionId;
 import io.varve.objectstore.memory.MemoryObjectStore;
+import io.varve.recovery.restore.RecoveryOptions;
+import io.varve.recovery.restore.RecoveryReport;
+import io.varve.recovery.restore.RecoveryRun;
+import io.varve.recovery.transactions.TransactionDecisions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -11,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -59,7 +64,8 @@ final class TransactionalCluster {
         bucket.found(4);
         bucket.createTopic("orders", 3, Map.of());
         bucket.createTopic(TransactionDecisions.TOPIC, 1, Map.of());
-        bucket.createTopic(GroupOffsets.TOPIC, OFFSETS + 1, Map.of("cleanup.policy", "compact"));
+        bucket.createTopic(
+                Topic.GROUP_METADATA_TOPIC_NAME, OFFSETS + 1, Map.of("cleanup.policy", "compact"));
         state(TransactionState.EMPTY);
         bucket.journalAll();
     }
@@ -104,7 +110,7 @@ final class TransactionalCluster {
     }
 
     static String topic(int partition) {
-        return partition == OFFSETS ? GroupOffsets.TOPIC : "orders";
+        return partition == OFFSETS ? Topic.GROUP_METADATA_TOPIC_NAME : "orders";
     }
 
     private SimpleRecord record(int partition) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.crashes;
 
-import io.varve.recovery.RecoveryPlan;
+import io.varve.recovery.restore.RecoveryPlan;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -2,7 +2,7 @@
 package io.varve.broker.crashes;
 
 import io.varve.manifest.metadata.ClusterSettings;
-import io.varve.recovery.RestoredSettings;
+import io.varve.recovery.restore.RestoredSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStores;
-import io.varve.recovery.RecoveryOptions;
-import io.varve.recovery.RecoveryRun;
+import io.varve.recovery.restore.RecoveryOptions;
+import io.varve.recovery.restore.RecoveryRun;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.HashMap;

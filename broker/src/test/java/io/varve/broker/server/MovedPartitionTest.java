@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStores;
-import io.varve.recovery.RecoveryPlanner;
+import io.varve.recovery.restore.RecoveryPlanner;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

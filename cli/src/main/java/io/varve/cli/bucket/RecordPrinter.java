@@ -5,7 +5,7 @@ import io.varve.cli.data.RecordLine;
 import io.varve.cli.shell.Output;
 import io.varve.manifest.batch.BatchHeader;
 import io.varve.manifest.batch.Batches;
-import io.varve.recovery.PartitionPlan;
+import io.varve.recovery.content.PartitionPlan;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
 

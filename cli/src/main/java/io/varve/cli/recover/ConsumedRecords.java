@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.cli.recover;
 
-import io.varve.recovery.ClusterView.HeaderView;
-import io.varve.recovery.ClusterView.RecordView;
+import io.varve.recovery.verify.ClusterView.HeaderView;
+import io.varve.recovery.verify.ClusterView.RecordView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

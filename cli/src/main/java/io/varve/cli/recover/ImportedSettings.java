@@ -8,7 +8,7 @@ import io.varve.cli.shell.BrokerHttp;
 import io.varve.cli.shell.CommandFailure;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
-import io.varve.recovery.TopicSource;
+import io.varve.recovery.topic.TopicSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

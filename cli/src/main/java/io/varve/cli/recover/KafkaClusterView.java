@@ -3,7 +3,7 @@ package io.varve.cli.recover;
 
 import io.varve.cli.shell.ClusterAccess;
 import io.varve.cli.shell.CommandFailure;
-import io.varve.recovery.ClusterView;
+import io.varve.recovery.verify.ClusterView;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Iterator;

@@ -2,7 +2,7 @@
 package io.varve.cli.recover;
 
 import io.varve.cli.shell.Output;
-import io.varve.recovery.TopicSource;
+import io.varve.recovery.topic.TopicSource;
 import java.util.stream.Collectors;
 
 /// Tells the operator of deleted topics that have the name of the one at hand. Stateless.

@@ -2,7 +2,7 @@
 package io.varve.cli.recover;
 
 import io.varve.cli.shell.CommandFailure;
-import io.varve.recovery.RecoveryOptions;
+import io.varve.recovery.restore.RecoveryOptions;
 import picocli.CommandLine.Option;
 
 /// The option that leaves offsets unused behind each restored end.

@@ -2,12 +2,12 @@
 package io.varve.cli.recover;
 
 import io.varve.recovery.Finding;
-import io.varve.recovery.GroupPlan;
-import io.varve.recovery.LossBound;
-import io.varve.recovery.PartitionPlan;
-import io.varve.recovery.RecoveryPlan;
-import io.varve.recovery.ShardPlan;
-import io.varve.recovery.TopicPlan;
+import io.varve.recovery.content.PartitionPlan;
+import io.varve.recovery.content.TopicPlan;
+import io.varve.recovery.restore.LossBound;
+import io.varve.recovery.restore.RecoveryPlan;
+import io.varve.recovery.restore.ShardPlan;
+import io.varve.recovery.snapshot.GroupPlan;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

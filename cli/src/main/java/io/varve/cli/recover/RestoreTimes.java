@@ -2,8 +2,8 @@
 package io.varve.cli.recover;
 
 import io.varve.cli.shell.CommandFailure;
-import io.varve.recovery.PartitionPlan;
-import io.varve.recovery.TopicPlan;
+import io.varve.recovery.content.PartitionPlan;
+import io.varve.recovery.content.TopicPlan;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.cli.recover;
 
-import io.varve.recovery.LossBound;
+import io.varve.recovery.restore.LossBound;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

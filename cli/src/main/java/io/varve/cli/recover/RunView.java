@@ -4,7 +4,7 @@ package io.varve.cli.recover;
 import io.varve.cli.recover.PlanView.Found;
 import io.varve.cli.recover.PlanView.Lowered;
 import io.varve.cli.recover.PlanView.Topic;
-import io.varve.recovery.RecoveryReport;
+import io.varve.recovery.restore.RecoveryReport;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ package io.varve.cli.recover;
 import io.varve.cli.recover.PlanView.Found;
 import io.varve.cli.recover.PlanView.Partition;
 import io.varve.cli.shell.Table;
-import io.varve.recovery.TopicSource;
+import io.varve.recovery.topic.TopicSource;
 import java.time.Instant;
 import java.util.List;
 import java.util.SortedMap;

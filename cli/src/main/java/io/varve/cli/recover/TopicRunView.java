@@ -3,7 +3,7 @@ package io.varve.cli.recover;
 
 import io.varve.cli.recover.PlanView.Found;
 import io.varve.cli.shell.Table;
-import io.varve.recovery.RestoredTopic;
+import io.varve.recovery.topic.RestoredTopic;
 import java.util.List;
 import java.util.SortedMap;
 

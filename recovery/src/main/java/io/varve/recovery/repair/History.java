@@ -6,7 +6,7 @@ import io.varve.manifest.generation.Cut;
 import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.partition.PartitionManifest;
 import io.varve.manifest.state.EpochStart;
-import io.varve.recovery.RecoveryPlanner;
+import io.varve.recovery.restore.RecoveryPlanner;
 import java.util.List;
 
 /// Where each generation of a partition ends: what an older one wrote behind that is another

@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.varve.recovery.restore;
+
+import io.varve.manifest.CorruptObjectException;
+import io.varve.manifest.PartitionId;
+import io.varve.manifest.VersionTooNewException;
+import io.varve.manifest.generation.ClusterFiles;
+import io.varve.manifest.generation.Cut;
+import io.varve.objectstore.CountingObjectStore;
+import io.varve.objectstore.ObjectInfo;
+import io.varve.objectstore.ObjectStore;
+import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.RecoveryException;
+import io.varve.recovery.content.PartitionPlan;
+import io.varve.recovery.content.TopicPlan;
+import io.varve.recovery.snapshot.BucketSnapshot;
+import io.varve.recovery.snapshot.BucketSnapshot.Moment;
+import io.varve.recovery.snapshot.BucketSurvey;
+import io.varve.recovery.snapshot.Lineage;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Makes the plan of a restore from the bucket alone. Writes nothing. For a running cluster, it
+/// says what a restore would bring now. Stateless.
+public final class RecoveryPlanner {
+    /// Leader epochs of a generation begin at a multiple of this.
+    public static final int EPOCHS_PER_GENERATION = 65_536;
+
+    private RecoveryPlanner() {}
+
+    /// @throws RecoveryException the bucket holds no cluster
+    /// @throws VersionTooNewException a later varve wrote something that is needed
+    public static RecoveryPlan plan(ObjectStore store)
+            throws ObjectStoreException, RecoveryException {
+        return plan(store, 0);
+    }
+
+    /// @param offsetGap so many offsets behind each restored end stay unused
+    public static RecoveryPlan plan(ObjectStore store, long offsetGap)
+            throws ObjectStoreException, RecoveryException {
+        return plan(store, offsetGap, false);
+    }
+
+    /// @param ignoreTicks each shard ends where its journals end, which may tear transactions
+    public static RecoveryPlan plan(ObjectStore store, long offsetGap, boolean ignoreTicks)
+            throws ObjectStoreException, RecoveryException {
+        CountingObjectStore counting = new CountingObjectStore(store); // closed by its owner
+        return naming(() -> make(counting, BucketSurvey.read(counting), offsetGap, ignoreTicks));
+    }
+
+    /// @param survey the names that are in the bucket
+    static RecoveryPlan plan(ObjectStore store, BucketSurvey survey, RecoveryOptions options)
+            throws ObjectStoreException, RecoveryException {
+        CountingObjectStore counting = new CountingObjectStore(store);
+        return naming(() -> make(counting, survey, options.offsetGap(), options.ignoreTicks()));
+    }
+
+    private interface Work<T> {
+        T done() throws ObjectStoreException, RecoveryException;
+    }
+
+    /// Damage that leaves nothing to plan with, in words for the person who restores.
+    private static <T> T naming(Work<T> work) throws ObjectStoreException, RecoveryException {
+        try {
+            return work.done();
+        } catch (CorruptObjectException e) {
+            throw RecoveryException.damaged(e);
+        }
+    }
+
+    /// What the restore brought that `cut` decided.
+    public static RecoveryPlan planOf(ObjectStore store, Cut cut)
+            throws ObjectStoreException, RecoveryException {
+        CountingObjectStore counting = new CountingObjectStore(store);
+        return naming(() -> {
+            BucketSurvey survey = BucketSurvey.read(counting, Lineage.before(counting, cut));
+            RecoveryPlan atTick = make(counting, survey, 0, false);
+            // The cut does not say whether the run ignored ticks, but its ends show it.
+            return atTick.tick().isEmpty() || endsAsIn(atTick, cut)
+                    ? atTick
+                    : make(counting, survey, 0, true);
+        });
+    }
+
+    private static boolean endsAsIn(RecoveryPlan plan, Cut cut) {
+        Map<PartitionId, Long> ends = new HashMap<>();
+        plan.shards()
+                .forEach(shard ->
+                        shard.openings()
+                                .forEach(opening ->
+                                        ends.put(opening.restored().id(), opening.markersEnd())));
+        return cut.partitions().stream()
+                .allMatch(row -> ends.getOrDefault(row.id(), row.endOffset()) == row.endOffset());
+    }
+
+    private static RecoveryPlan make(
+            CountingObjectStore store, BucketSurvey survey, long offsetGap, boolean ignoreTicks)
+            throws ObjectStoreException, RecoveryException {
+        BucketSnapshot snapshot =
+                BucketSnapshot.at(
+                        store, survey, ignoreTicks ? Moment.END_OF_JOURNALS : Moment.NEWEST_TICK);
+        Lineage lineage = snapshot.lineage();
+        int firstEpoch = firstEpoch(snapshot.epochMax());
+        List<TopicPlan> topics =
+                snapshot.topics().stream().map(topic -> withEpoch(topic, firstEpoch)).toList();
+        Optional<PartitionPlan> metadata =
+                snapshot.metadataPartition().map(plan -> plan.withBaseEpoch(firstEpoch));
+        List<PartitionPlan> deleted =
+                snapshot.deleted().stream().map(plan -> plan.withBaseEpoch(firstEpoch)).toList();
+        BucketSnapshot.Coordinated coordinated = snapshot.readCoordinators();
+        List<PartitionPlan> all = new ArrayList<>(deleted);
+        metadata.ifPresent(all::add);
+        topics.forEach(topic -> all.addAll(topic.partitions()));
+        List<ShardPlan> shards =
+                new FirstShards(snapshot, coordinated.decisions(), offsetGap)
+                        .plan(
+                                all,
+                                RestoredSettings.records(store, snapshot.metadata(), topics),
+                                firstEpoch);
+        return new RecoveryPlan(
+                lineage.identity().clusterId(),
+                lineage.source(),
+                lineage.target(),
+                lineage.isPrepared(),
+                firstEpoch,
+                Cut.firstProducerIdOf(lineage.target()),
+                topics,
+                shards,
+                metadata,
+                deleted,
+                coordinated.groups(),
+                Stream.concat(snapshot.findings().stream(), coordinated.findings().stream())
+                        .toList(),
+                snapshot.tick(),
+                snapshot.restoredUntil(),
+                store.serverTime().plusSeconds(1), // some stores count whole seconds
+                ClusterFiles.aliveOf(store, lineage.source()).stream()
+                        .map(ObjectInfo::lastModified)
+                        .max(Comparator.naturalOrder()),
+                cost(store, shards));
+    }
+
+    private static RecoveryPlan.Cost cost(CountingObjectStore store, List<ShardPlan> shards) {
+        long copies = shards.stream().mapToLong(shard -> shard.journals().copied().size()).sum();
+        var counts = store.counts();
+        return new RecoveryPlan.Cost(
+                counts.requests(), counts.bytesIn(), 2L * shards.size() + copies + 2);
+    }
+
+    private static int firstEpoch(long highest) throws RecoveryException {
+        long next = (highest / EPOCHS_PER_GENERATION + 1) * EPOCHS_PER_GENERATION;
+        if (next > Integer.MAX_VALUE - EPOCHS_PER_GENERATION) {
+            throw new RecoveryException(
+                    "leader epochs are used up: highest=" + highest + ", next=" + next);
+        }
+        return (int) next;
+    }
+
+    private static TopicPlan withEpoch(TopicPlan topic, int firstEpoch) {
+        return new TopicPlan(
+                topic.name(),
+                topic.id(),
+                topic.configs(),
+                topic.adopted(),
+                topic.partitions().stream().map(plan -> plan.withBaseEpoch(firstEpoch)).toList());
+    }
+}

@@ -1,0 +1,266 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.varve.recovery.snapshot;
+
+import io.varve.manifest.CorruptObjectException;
+import io.varve.manifest.PartitionId;
+import io.varve.manifest.checkpoint.ShardCheckpoint.ClosedPartition;
+import io.varve.manifest.generation.Cut;
+import io.varve.manifest.key.BucketKeys;
+import io.varve.manifest.metadata.Tick;
+import io.varve.objectstore.ObjectStore;
+import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Finding;
+import io.varve.recovery.Finding.Kind;
+import io.varve.recovery.Finding.Severity;
+import io.varve.recovery.RecoveryException;
+import io.varve.recovery.content.PartitionPlan;
+import io.varve.recovery.content.TopicPlan;
+import io.varve.recovery.transactions.ShardEnd;
+import io.varve.recovery.transactions.TornTransactions;
+import io.varve.recovery.transactions.TransactionDecisions;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.image.MetadataImage;
+
+/// A cluster as its bucket has it at one moment: the one way to read a bucket's state. Writes
+/// nothing; the cluster may be running.
+///
+/// ```
+/// BucketSnapshot snapshot = BucketSnapshot.at(store, BucketSurvey.read(store), Moment.NEWEST_TICK);
+/// for (TopicPlan topic : snapshot.topics()) {
+///     for (PartitionPlan partition : topic.partitions()) {
+///         new PartitionContent(store, partition).read(partition.logStart(), sink);
+///     }
+/// }
+/// ```
+///
+/// Making it reads checkpoints, manifests and the indexes of journals, but no records apart from
+/// the metadata. Owner: the caller's thread.
+public final class BucketSnapshot {
+    /// Which state of the cluster is wanted.
+    public enum Moment {
+        /// The newest tick that is whole, and plain records after it. Without one, as the other.
+        NEWEST_TICK,
+        /// Each shard at the end of its journals, which may tear transactions.
+        END_OF_JOURNALS
+    }
+
+    /// What the coordinators' topics say.
+    ///
+    /// @param findings what cannot be read of them, and transactions that may be torn
+    public record Coordinated(
+            TransactionDecisions decisions, List<GroupPlan> groups, List<Finding> findings) {}
+
+    /// A topic that was deleted, and what is wrong with its objects.
+    public record Deleted(TopicPlan topic, List<Finding> findings) {}
+
+    private final ObjectStore store;
+    private final ClusterHistory history;
+    private final TopicAssembly assembly;
+    private final List<TopicPlan> topics;
+    private final List<Finding> findings;
+
+    private BucketSnapshot(ObjectStore store, ClusterHistory history, List<Finding> findings)
+            throws ObjectStoreException {
+        this.store = store;
+        this.history = history;
+        this.findings = findings;
+        this.assembly = history.assemble(store, findings);
+        this.topics = assembly.topics();
+    }
+
+    /// The whole cluster.
+    ///
+    /// @throws CorruptObjectException damage that leaves nothing to read
+    /// @throws VersionTooNewException a later varve wrote something that is needed
+    public static BucketSnapshot at(ObjectStore store, BucketSurvey survey, Moment moment)
+            throws ObjectStoreException {
+        List<Finding> findings = new ArrayList<>(survey.findings());
+        ClusterHistory history =
+                new TickChoice(store, survey, false)
+                        .read(moment == Moment.END_OF_JOURNALS, findings);
+        findings.addAll(history.missingShards(store));
+        BucketSnapshot snapshot = new BucketSnapshot(store, history, findings);
+        if (findings.stream().noneMatch(finding -> finding.kind() == Kind.MISSING_CHECKPOINT)) {
+            findings.addAll(UnknownTopics.find(store, snapshot.assembly.knownFolders()));
+        }
+        return snapshot;
+    }
+
+    /// The newest tick, for single topics: it keeps what [#deletedTopic] needs, which takes more
+    /// memory, and has no findings about the rest of the bucket.
+    public static BucketSnapshot forTopics(ObjectStore store, BucketSurvey survey)
+            throws ObjectStoreException {
+        List<Finding> findings = new ArrayList<>();
+        return new BucketSnapshot(
+                store, new TickChoice(store, survey, true).read(false, findings), findings);
+    }
+
+    public Lineage lineage() {
+        return history.survey().lineage();
+    }
+
+    /// Empty when each shard ends where its journals end.
+    public Optional<Tick> tick() {
+        return Optional.ofNullable(history.tick()).map(StoredTick::tick);
+    }
+
+    /// The snapshot has everything that was acknowledged before this time, apart from what the
+    /// findings name; empty when nothing says.
+    public Optional<Instant> restoredUntil() {
+        return history.restoredUntil();
+    }
+
+    public List<Finding> findings() {
+        return List.copyOf(findings);
+    }
+
+    /// The newest image, whatever the tick.
+    public MetadataImage metadata() {
+        return history.metadata().image();
+    }
+
+    /// The records of [#metadata], and those that make adopted topics known.
+    public List<byte[]> metadataRecords() {
+        List<byte[]> records = new ArrayList<>(history.metadata().records());
+        records.addAll(
+                AdoptedTopics.records(
+                        metadata().topics(),
+                        topics.stream().filter(TopicPlan::adopted).toList(),
+                        partition -> shardOf(partition.id())));
+        return records;
+    }
+
+    /// The partition of `__cluster_metadata`.
+    public Optional<PartitionPlan> metadataPartition() {
+        return assembly.metadata();
+    }
+
+    /// By name, internal ones included.
+    public List<TopicPlan> topics() {
+        return topics;
+    }
+
+    /// Partitions of deleted topics that their shards have not closed yet.
+    public List<PartitionPlan> deleted() {
+        return assembly.deleted();
+    }
+
+    /// The number of the shard that has a partition.
+    public int shardOf(PartitionId id) {
+        return assembly.shardOf(id);
+    }
+
+    /// The shards of which the bucket has objects, by number.
+    public List<ShardSnapshot> shards() {
+        Map<Integer, List<PartitionPlan>> carried =
+                Stream.concat(metadataPartition().stream(), assembly.all().stream())
+                        .collect(Collectors.groupingBy(partition -> shardOf(partition.id())));
+        return history.shards().stream()
+                .map(shard ->
+                        ShardSnapshot.of(
+                                history,
+                                shard,
+                                carried.getOrDefault(shard.shard().shard(), List.of())))
+                .toList();
+    }
+
+    /// The highest leader epoch that anything in the bucket shows, also after the tick.
+    public long epochMax() {
+        return Stream.of(
+                        lineage().sourceCut().map(Cut::partitions).orElse(List.of()).stream()
+                                .mapToLong(Cut.PartitionCut::firstEpoch),
+                        history.shards().stream().mapToLong(ShardHistory::epochMax),
+                        assembly.all().stream().mapToLong(PartitionPlan::epochMax))
+                .flatMapToLong(epochs -> epochs)
+                .reduce(0, Math::max);
+    }
+
+    /// Reads `__consumer_offsets`, and `__transaction_state` if a transaction needs it.
+    public Coordinated readCoordinators() throws ObjectStoreException {
+        List<Finding> found = new ArrayList<>();
+        List<ShardEnd> ends = history.ends();
+        TransactionDecisions decisions =
+                TransactionDecisions.about(
+                        topics.stream().flatMap(topic -> topic.partitions().stream()).toList(),
+                        history.tick() != null);
+        if (!decisions.isEmpty()) {
+            history.readTopic(
+                            store,
+                            topics,
+                            TransactionDecisions.TOPIC,
+                            partition -> decisions.sink(partition, ends))
+                    .forEach((partition, failure) ->
+                            found.add(
+                                    unreadable(
+                                            "decisions about transactions", partition, failure)));
+        }
+        found.addAll(TornTransactions.find(store, lineage().source(), ends, topics, decisions));
+        GroupOffsets offsets = new GroupOffsets();
+        history.readTopic(
+                        store,
+                        topics,
+                        GroupOffsets.TOPIC,
+                        partition -> offsets.of(partition, decisions))
+                .forEach((partition, failure) ->
+                        found.add(unreadable("group offsets", partition, failure)));
+        return new Coordinated(decisions, offsets.plans(this::partition), found);
+    }
+
+    private Optional<PartitionPlan> partition(String topicName, int number) {
+        return topics.stream()
+                .filter(topic -> topic.name().equals(topicName))
+                .flatMap(topic -> topic.partitions().stream())
+                .filter(plan -> plan.id().partition() == number)
+                .findFirst();
+    }
+
+    private static Finding unreadable(String what, PartitionPlan partition, Exception failure) {
+        return Finding.of(
+                failure instanceof CorruptObjectException ? Kind.CRC_MISMATCH : Kind.MISSING_OBJECT,
+                Severity.CORRUPT,
+                BucketKeys.partitionPrefix(partition.topicName(), partition.id()),
+                partition.topicName(),
+                partition.id(),
+                partition.logStart(),
+                partition.endOffset(),
+                what
+                        + " cannot be read: partition="
+                        + partition.id().partition()
+                        + ", "
+                        + failure.getMessage());
+    }
+
+    /// How the open transactions of one topic end.
+    public TopicTransactions transactionsOf(TopicPlan topic) throws ObjectStoreException {
+        return TopicTransactions.of(store, history, topics, topic);
+    }
+
+    /// Ids of all topics that were ever deleted, the last one last. Reads the metadata's whole log.
+    ///
+    /// @throws CorruptObjectException that log is damaged
+    public List<Uuid> deletions() throws ObjectStoreException {
+        return DeletedTopics.inOrder(store, metadataPartition());
+    }
+
+    /// Reads a deleted topic from its objects. Only for a snapshot of [#forTopics].
+    ///
+    /// @param open its partitions among [#deleted]
+    /// @param closed its partitions that shards have closed
+    /// @throws RecoveryException its objects are gone
+    public Deleted deletedTopic(
+            String name,
+            Uuid id,
+            Map<Integer, PartitionPlan> open,
+            Map<Integer, ClosedPartition> closed)
+            throws ObjectStoreException, RecoveryException {
+        ClosedTopic topic = new ClosedTopic(store, lineage(), name, id, open, history.shards());
+        return new Deleted(topic.plan(closed), topic.findings());
+    }
+}

@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.varve.recovery.snapshot;
+
+import io.varve.manifest.CorruptObjectException;
+import io.varve.manifest.batch.BatchHeader;
+import io.varve.manifest.batch.Batches;
+import io.varve.manifest.state.BatchFacts;
+import io.varve.manifest.state.ProducerState;
+import io.varve.recovery.content.PartitionContent;
+import io.varve.recovery.content.PartitionPlan;
+import io.varve.recovery.transactions.TransactionDecisions;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.common.runtime.Deserializer;
+import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
+import org.apache.kafka.coordinator.group.generated.ConsumerGroupMetadataKey;
+import org.apache.kafka.coordinator.group.generated.GroupMetadataKey;
+import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
+import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
+import org.jspecify.annotations.Nullable;
+
+/// What groups committed, read from the records of `__consumer_offsets` in the bucket: the newest
+/// commit per group, topic and partition. Commits of a transaction count once it is committed.
+///
+/// Owner: the caller's thread.
+final class GroupOffsets {
+    /// Kafka's name of the topic.
+    static final String TOPIC = "__consumer_offsets";
+
+    private final List<OfPartition> partitions = new ArrayList<>();
+
+    private record Place(String topicName, int partition) implements Comparable<Place> {
+        @Override
+        public int compareTo(Place other) {
+            int byTopic = topicName.compareTo(other.topicName);
+            return byTopic != 0 ? byTopic : Integer.compare(partition, other.partition);
+        }
+    }
+
+    /// @param topicId zero where the coordinator did not know it
+    private record Commit(long offset, Uuid topicId) {
+        /// An offset of a deleted topic says nothing about its successor of the same name.
+        long restoredIn(PartitionPlan partition) {
+            boolean same =
+                    topicId.equals(Uuid.ZERO_UUID) || topicId.equals(partition.id().topicId());
+            return Math.min(offset, same ? partition.endOffset() : partition.logStart());
+        }
+    }
+
+    /// A restored partition by topic name; empty when there will be no such partition.
+    @FunctionalInterface
+    interface Partitions {
+        Optional<PartitionPlan> of(String topicName, int partition);
+    }
+
+    /// Takes the batches of one partition of the topic, in order. Each group is in one of them.
+    ///
+    /// @param decisions about transactions that are open at its end
+    PartitionContent.BatchSink of(PartitionPlan plan, TransactionDecisions decisions) {
+        OfPartition partition = new OfPartition(plan, decisions);
+        partitions.add(partition);
+        return batch -> {
+            partition.take(batch);
+            return true;
+        };
+    }
+
+    /// Owner: one thread at a time.
+    private static final class OfPartition {
+        private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
+        private final TreeMap<String, TreeMap<Place, Commit>> committed = new TreeMap<>();
+        private final TreeSet<String> groups = new TreeSet<>();
+        private final Map<Long, List<CoordinatorRecord>> pending = new HashMap<>();
+        private final PartitionPlan plan;
+        private final TransactionDecisions decisions;
+
+        OfPartition(PartitionPlan plan, TransactionDecisions decisions) {
+            this.plan = plan;
+            this.decisions = decisions;
+        }
+
+        private void take(BatchHeader batch) {
+            BatchFacts facts = batch.facts();
+            if (batch.isControl()) {
+                List<CoordinatorRecord> decided = pending.remove(facts.producerId());
+                if (decided != null && facts.kind() == BatchFacts.Kind.COMMIT_MARKER) {
+                    decided.forEach(this::apply);
+                }
+                return;
+            }
+            for (Record record : Batches.checkedRecords(batch)) {
+                CoordinatorRecord decoded = decode(record);
+                if (decoded == null) {
+                    continue;
+                }
+                if (facts.transactional()) {
+                    pending.computeIfAbsent(facts.producerId(), id -> new ArrayList<>())
+                            .add(decoded);
+                } else {
+                    apply(decoded);
+                }
+            }
+        }
+
+        /// Nothing follows: what the coordinators decided to commit is committed.
+        private void end() {
+            for (ProducerState producer : plan.state().producers()) {
+                List<CoordinatorRecord> open = pending.get(producer.producerId());
+                if (open != null && decisions.isCommitted(plan, producer)) {
+                    open.forEach(this::apply);
+                }
+            }
+            pending.clear();
+        }
+
+        /// @return null for a kind of record that this version of Kafka's classes does not know
+        private @Nullable CoordinatorRecord decode(Record record) {
+            ByteBuffer key = record.key();
+            if (key == null) {
+                throw new CorruptObjectException(
+                        "group record without a key: topic="
+                                + TOPIC
+                                + ", offset="
+                                + record.offset());
+            }
+            try {
+                return serde.deserialize(key, record.value());
+            } catch (Deserializer.UnknownRecordTypeException e) {
+                return null;
+            } catch (RuntimeException e) {
+                throw new CorruptObjectException(
+                        "group record cannot be read: topic="
+                                + TOPIC
+                                + ", offset="
+                                + record.offset(),
+                        e);
+            }
+        }
+
+        private void apply(CoordinatorRecord record) {
+            switch (record.key()) {
+                case OffsetCommitKey key -> {
+                    TreeMap<Place, Commit> own =
+                            committed.computeIfAbsent(key.group(), group -> new TreeMap<>());
+                    Place place = new Place(key.topic(), key.partition());
+                    if (record.value() == null) {
+                        own.remove(place);
+                    } else {
+                        OffsetCommitValue value = (OffsetCommitValue) record.value().message();
+                        own.put(place, new Commit(value.offset(), value.topicId()));
+                    }
+                }
+                case GroupMetadataKey key -> exists(key.group(), record.value() != null);
+                case ConsumerGroupMetadataKey key -> exists(key.groupId(), record.value() != null);
+                default -> {
+                    // members and assignments: they re-join
+                }
+            }
+        }
+
+        private void exists(String group, boolean now) {
+            if (now) {
+                groups.add(group);
+            } else {
+                groups.remove(group);
+            }
+        }
+    }
+
+    /// Groups that exist or have offsets, each offset at most at the end of its partition. Offsets
+    /// of partitions that will not exist are left out.
+    List<GroupPlan> plans(Partitions restored) {
+        TreeMap<String, TreeMap<Place, Commit>> committed = new TreeMap<>();
+        TreeSet<String> all = new TreeSet<>();
+        for (OfPartition partition : partitions) {
+            partition.end();
+            all.addAll(partition.groups);
+            partition.committed.forEach((group, own) -> {
+                if (!own.isEmpty()) {
+                    committed.computeIfAbsent(group, any -> new TreeMap<>()).putAll(own);
+                    all.add(group);
+                }
+            });
+        }
+        List<GroupPlan> plans = new ArrayList<>();
+        for (String group : all) {
+            List<GroupPlan.CommittedOffset> offsets = new ArrayList<>();
+            committed
+                    .getOrDefault(group, new TreeMap<>())
+                    .forEach((place, commit) ->
+                            restored.of(place.topicName(), place.partition())
+                                    .ifPresent(partition ->
+                                            offsets.add(
+                                                    new GroupPlan.CommittedOffset(
+                                                            place.topicName(),
+                                                            place.partition(),
+                                                            commit.restoredIn(partition),
+                                                            commit.offset()))));
+            plans.add(new GroupPlan(group, offsets));
+        }
+        return plans;
+    }
+}

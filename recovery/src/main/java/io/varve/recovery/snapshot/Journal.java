@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.varve.recovery.snapshot;
+
+import io.varve.manifest.PartitionId;
+import io.varve.manifest.checkpoint.JournalRef;
+import io.varve.manifest.pack.PackIndex;
+import io.varve.manifest.pack.PackSection;
+import io.varve.recovery.content.JournalPart;
+import java.nio.ByteBuffer;
+import java.util.Map;
+
+/// A journal that is part of a shard's history, and what its index says. Immutable.
+///
+/// @param fetched unchecked bytes of the sections that came with the index
+record Journal(JournalRef ref, PackIndex index, Map<PartitionId, ByteBuffer> fetched) {
+    JournalPart part(PackSection section) {
+        return new JournalPart(ref.key(), section, fetched.get(section.partition()));
+    }
+}

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.varve.recovery.snapshot;
+
+import io.varve.manifest.PartitionId;
+import io.varve.manifest.checkpoint.JournalRef;
+import io.varve.manifest.pack.PackSection;
+import io.varve.recovery.content.PartitionPlan;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/// The journals that a restored shard begins with. Immutable.
+///
+/// Most are named as they are. Two kinds are copied into roll-ups of the new shard instead, with
+/// only the sections that are needed: a journal with records after a restored end, whose offsets
+/// the new generation gives out again, and a spare one, which is doomed or belongs to another
+/// shard.
+///
+/// @param refs all of them in order, also those that are to be copied
+/// @param copied by key: the sections to keep
+public record NeededJournals(List<JournalRef> refs, Map<String, List<PackSection>> copied) {
+
+    public NeededJournals {
+        refs = List.copyOf(refs);
+        copied = Map.copyOf(copied);
+    }
+
+    /// @param partitions that it is to carry
+    static NeededJournals of(
+            ShardHistory shard, List<PartitionPlan> partitions, Comparator<String> order) {
+        Map<String, List<PackSection>> needed = new HashMap<>();
+        Map<PartitionId, Long> ends = new HashMap<>();
+        for (PartitionPlan partition : partitions) {
+            ends.put(partition.id(), partition.endOffset());
+            partition
+                    .journalParts()
+                    .forEach(part ->
+                            needed.computeIfAbsent(part.key(), _ -> new ArrayList<>())
+                                    .add(part.section()));
+        }
+        List<JournalRef> refs = new ArrayList<>();
+        Map<String, List<PackSection>> copied = new HashMap<>();
+        for (Journal journal : shard.journals()) {
+            String key = journal.ref().key();
+            List<PackSection> kept =
+                    Objects.requireNonNullElseGet(needed.remove(key), ArrayList::new);
+            if (!reachesBeyond(shard, journal, ends)) {
+                refs.add(journal.ref());
+                continue;
+            }
+            // A deleted topic can be brought back from its journals.
+            journal.index().sections().stream()
+                    .filter(section ->
+                            section.hasRecords()
+                                    && !shard.ledgers().containsKey(section.partition()))
+                    .forEach(kept::add);
+            if (!kept.isEmpty()) {
+                refs.add(journal.ref());
+                copied.put(key, kept);
+            }
+        }
+        needed.keySet().forEach(spare -> refs.add(new JournalRef(spare, 0, 0, 0)));
+        copied.putAll(needed);
+        refs.sort(Comparator.comparing(JournalRef::key, order));
+        return new NeededJournals(refs, copied);
+    }
+
+    /// Also when the partition is restored in another shard: it may end earlier there.
+    private static boolean reachesBeyond(
+            ShardHistory shard, Journal journal, Map<PartitionId, Long> ends) {
+        AfterTick after = shard.afterTick();
+        return after != null
+                && after.has(journal.ref().key())
+                && journal.index().sections().stream()
+                        .anyMatch(section ->
+                                section.hasRecords()
+                                        && shard.ledgers().containsKey(section.partition())
+                                        && section.endOffset()
+                                                > ends.getOrDefault(section.partition(), 0L));
+    }
+}

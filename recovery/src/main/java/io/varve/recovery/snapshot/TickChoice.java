@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.varve.recovery.snapshot;
+
+import io.varve.manifest.ShardId;
+import io.varve.manifest.key.BucketKeys;
+import io.varve.manifest.key.ObjectName;
+import io.varve.manifest.metadata.MetadataFold;
+import io.varve.manifest.metadata.ShardTable;
+import io.varve.manifest.metadata.Tick;
+import io.varve.objectstore.ObjectStore;
+import io.varve.objectstore.ObjectStoreException;
+import io.varve.objectstore.ParallelReads;
+import io.varve.recovery.Finding;
+import io.varve.recovery.Finding.Kind;
+import io.varve.recovery.Finding.Severity;
+import io.varve.recovery.snapshot.BucketSurvey.ShardSurvey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the shards of a generation at the newest tick that is whole in the bucket. In a bucket
+/// that brokers wrote, that is the newest tick. In a copy whose folders were taken at different
+/// times it may be an older one, or none.
+///
+/// Owner: the planner's thread.
+final class TickChoice {
+    /// Each reads many journals at once.
+    private static final int SHARDS_AT_ONCE = 2;
+
+    private final ObjectStore store;
+    private final BucketSurvey survey;
+    private final boolean whole;
+
+    private record Read(ShardHistory shard, List<Finding> findings) {}
+
+    private interface Reading {
+        ShardHistory by(ShardReader reader) throws ObjectStoreException;
+    }
+
+    /// @param whole see [ShardReader]
+    TickChoice(ObjectStore store, BucketSurvey survey, boolean whole) {
+        this.store = store;
+        this.survey = survey;
+        this.whole = whole;
+    }
+
+    /// @param ignoreTicks read every shard to the end of its journals
+    /// @param findings told what is wrong with the shards
+    ClusterHistory read(boolean ignoreTicks, List<Finding> findings) throws ObjectStoreException {
+        ShardSurvey ofMetadata =
+                survey.shards().stream()
+                        .filter(each -> each.shard().isMetadata())
+                        .findFirst()
+                        .orElse(null);
+        if (ofMetadata == null) {
+            return history(List.of(), readData(null), null, findings);
+        }
+        Read metadata = read(ofMetadata, ShardReader::read);
+        if (ignoreTicks || metadata.shard().ticks().isEmpty()) {
+            return history(List.of(metadata), readData(null), null, findings);
+        }
+        ShardTable rows =
+                ShardTable.of(
+                        Objects.requireNonNull(metadata.shard().metadata()).image().configs());
+        StoredTick newest = metadata.shard().ticks().getLast();
+        List<Read> data = readData(newest.tick());
+        List<ShardId> lacking = lacking(newest.tick(), rows, data);
+        if (lacking.isEmpty()) {
+            return history(List.of(metadata), data, newest, findings);
+        }
+        for (StoredTick older : allTicks(ofMetadata).reversed()) {
+            if (!older.tick().equals(newest.tick()) && mayBeWhole(older.tick(), rows, data)) {
+                List<Read> atOlder = readData(older.tick());
+                if (lacking(older.tick(), rows, atOlder).isEmpty()) {
+                    findings.add(
+                            notWhole(
+                                    newest,
+                                    lacking,
+                                    "an older one is restored: time=" + older.time()));
+                    return history(List.of(metadata), atOlder, older, findings);
+                }
+                break;
+            }
+        }
+        findings.add(
+                notWhole(
+                        newest,
+                        lacking,
+                        "no older one is whole either, so each shard ends where its journals end"));
+        return history(List.of(metadata), readData(null), null, findings);
+    }
+
+    private ClusterHistory history(
+            List<Read> metadata,
+            List<Read> data,
+            @Nullable StoredTick tick,
+            List<Finding> findings) {
+        List<Read> all = Stream.concat(metadata.stream(), data.stream()).toList();
+        all.forEach(read -> findings.addAll(read.findings()));
+        return new ClusterHistory(
+                survey,
+                all.stream().map(Read::shard).toList(),
+                metadata.stream()
+                        .map(read -> read.shard().metadata())
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElseGet(MetadataFold::empty),
+                tick);
+    }
+
+    private Read read(ShardSurvey shard, Reading reading) throws ObjectStoreException {
+        List<Finding> own = new ArrayList<>();
+        String clusterId = survey.lineage().identity().clusterId();
+        return new Read(reading.by(new ShardReader(store, clusterId, shard, own, whole)), own);
+    }
+
+    private List<Read> readData(@Nullable Tick tick) throws ObjectStoreException {
+        return ParallelReads.map(
+                SHARDS_AT_ONCE,
+                survey.shards().stream().filter(shard -> !shard.shard().isMetadata()).toList(),
+                shard ->
+                        read(
+                                shard,
+                                reader ->
+                                        tick == null
+                                                ? reader.read()
+                                                : reader.readAt(
+                                                        tick.endOf(shard.shard())
+                                                                .orElse(oldestIndex(shard)))));
+    }
+
+    /// The first index from which the objects that are left tell the shard's state.
+    private static long oldestIndex(ShardSurvey shard) {
+        boolean fromStart =
+                shard.journals().stream()
+                        .anyMatch(object ->
+                                object.key().equals(BucketKeys.journal(shard.shard(), 0)));
+        return !fromStart
+                        && !shard.checkpoints().isEmpty()
+                        && BucketKeys.parse(shard.checkpoints().getFirst().key())
+                                instanceof ObjectName.Checkpoint oldest
+                ? oldest.index()
+                : 0;
+    }
+
+    /// Also those before the metadata's newest checkpoint, as far as their journals are left.
+    private List<StoredTick> allTicks(ShardSurvey metadata) throws ObjectStoreException {
+        return read(metadata, reader -> reader.readFrom(oldestIndex(metadata))).shard().ticks();
+    }
+
+    /// Shards whose state at the tick the bucket does not tell.
+    ///
+    /// @param data as read at this tick
+    private List<ShardId> lacking(Tick tick, ShardTable rows, List<Read> data) {
+        return needed(tick, rows)
+                .filter(shard ->
+                        !holds(shard, tick, data)
+                                || of(shard, data)
+                                        .filter(history -> history.afterTick() == null)
+                                        .isPresent())
+                .toList();
+    }
+
+    private boolean mayBeWhole(Tick tick, ShardTable rows, List<Read> data) {
+        return needed(tick, rows).allMatch(shard -> holds(shard, tick, data));
+    }
+
+    /// A shard that carried nothing may have been deleted since.
+    private static Stream<ShardId> needed(Tick tick, ShardTable rows) {
+        return tick.ends().keySet().stream().filter(shard -> rows.row(shard.shard()).isPresent());
+    }
+
+    /// Whether the shard's objects begin before the tick and end after it.
+    private boolean holds(ShardId shard, Tick tick, List<Read> data) {
+        long end = tick.endOf(shard).orElse(0);
+        return end <= of(shard, data).map(ShardHistory::endIndex).orElse(0L)
+                && survey.shards().stream()
+                        .noneMatch(each -> each.shard().equals(shard) && oldestIndex(each) > end);
+    }
+
+    private static Optional<ShardHistory> of(ShardId shard, List<Read> data) {
+        return data.stream()
+                .map(Read::shard)
+                .filter(each -> each.shard().equals(shard))
+                .findFirst();
+    }
+
+    private static Finding notWhole(StoredTick newest, List<ShardId> lacking, String instead) {
+        return Finding.of(
+                Kind.INCOMPLETE_TICK,
+                Severity.WARNING,
+                BucketKeys.journalPrefix(lacking.getFirst()),
+                "journals of the newest tick are missing: time="
+                        + newest.time()
+                        + ", shards="
+                        + lacking
+                        + "; "
+                        + instead);
+    }
+}
