@@ -22,7 +22,7 @@ final class DelayTimer implements AutoCloseable {
         timer =
                 new ScheduledThreadPoolExecutor(
                         1, Thread.ofPlatform().daemon().name("timer").factory()) {
-                    /// Java's own ends the repeats at the first exception, and tells nobody.
+                    // Java's own ends the repeats at the first exception, and tells nobody.
                     @Override
                     public ScheduledFuture<?> scheduleWithFixedDelay(
                             Runnable task, long first, long delay, TimeUnit unit) {
