@@ -19,12 +19,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.utils.Utils;
 
 /// Plans the restore after each crash that it is given, runs all checks, and keeps the results.
 /// Owner: the test's thread.
 final class Examination {
     private final JournalChecks journals = new JournalChecks();
+    private final Map<ObjectInfo, byte[]> decrypted = new ConcurrentHashMap<>();
     private final Set<Event> missed = EnumSet.allOf(Event.class);
     private final SortedMap<String, Integer> counts = new TreeMap<>();
     private final SortedMap<String, Integer> faults = new TreeMap<>();
@@ -53,11 +55,16 @@ final class Examination {
 
     private Optional<Restored> examine(Crash crash, Verdicts verdicts)
             throws ObjectStoreException, RecoveryException {
-        ObjectStore store = crash.life().open(crash.left().bucket());
+        ObjectStore opened = crash.life().open(crash.left().bucket());
+        ObjectStore store =
+                crash.life().keyFile().isEmpty() ? opened : new DecryptedOnce(opened, decrypted);
         RecoveryPlan plan = RecoveryPlanner.plan(store);
         if (!plan.lost().isEmpty()) {
             if (crash.isCopy()) {
-                counts.merge("copies whose plan names a loss", 1, Integer::sum);
+                counts.merge(
+                        "copies whose plan names a loss: " + plan.lost().getFirst().kind().label(),
+                        1,
+                        Integer::sum);
             } else {
                 verdicts.wrong("the plan reports a loss", plan.lost().getFirst());
             }

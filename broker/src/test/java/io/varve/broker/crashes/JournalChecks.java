@@ -10,7 +10,6 @@ import io.varve.manifest.whole.WholeObjects;
 import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
@@ -18,10 +17,8 @@ import org.apache.kafka.common.Uuid;
 /// A partition without transactions comes back to the end of its journals, whatever other shards
 /// have. It reads the journals by itself, and only once. Owner: the test's thread.
 final class JournalChecks {
-    /// A key can have other bytes in another life, but not at the same time.
-    private record Version(String key, Instant time) {}
 
-    private final Map<Version, Map<PartitionId, Long>> endsOfJournals = new HashMap<>();
+    private final Map<ObjectInfo, Map<PartitionId, Long>> endsOfJournals = new HashMap<>();
 
     void check(ObjectStore store, Restored restored, Verdicts verdicts)
             throws ObjectStoreException {
@@ -58,14 +55,14 @@ final class JournalChecks {
 
     private Map<PartitionId, Long> endsIn(ObjectStore store, ObjectInfo journal)
             throws ObjectStoreException {
-        Version version = new Version(journal.key(), journal.lastModified());
-        Map<PartitionId, Long> ends = endsOfJournals.get(version);
+
+        Map<PartitionId, Long> ends = endsOfJournals.get(journal);
         if (ends == null) {
             ends = new HashMap<>();
             for (PackSection section : PackReader.open(store, journal.key()).sections()) {
                 ends.put(section.partition(), section.endOffset());
             }
-            endsOfJournals.put(version, ends);
+            endsOfJournals.put(journal, ends);
         }
         return ends;
     }
