@@ -74,7 +74,12 @@ final class Examination {
         TopicChecks.check(restored, verdicts);
         PlacementChecks.check(restored, verdicts);
         RecordChecks.check(restored, verdicts);
-        StepChecks.check(restored, verdicts);
+        if (crash.isCopy() && plan.tick().isEmpty()) {
+            counts.merge("copies without a whole tick", 1, Integer::sum);
+            StepChecks.checkWithoutTick(restored, verdicts);
+        } else {
+            StepChecks.check(restored, verdicts);
+        }
         journals.check(store, restored, verdicts);
         return Optional.of(restored);
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.crashes;
 
+import io.varve.recovery.Finding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -10,7 +11,26 @@ import org.apache.kafka.common.TopicPartition;
 /// Transactions are whole or absent, and no committed offset comes back without the records that
 /// were read and written for it. Stateless.
 final class StepChecks {
+    private static final String ABORTED_IS_VISIBLE =
+            "an aborted or undecided transaction is visible";
+    private static final String TORN = "a transaction is torn";
+
     private StepChecks() {}
+
+    /// For a copy in which no tick is whole. Its plan says that each shard ends at another moment.
+    /// Still no aborted transaction may show, and the plan must warn of torn ones.
+    static void checkWithoutTick(Restored restored, Verdicts verdicts) {
+        Verdicts all = new Verdicts();
+        check(restored, all);
+        boolean warned =
+                restored.plan.findings().stream()
+                        .anyMatch(finding -> finding.kind() == Finding.Kind.TORN_TRANSACTION);
+        all.examples.forEach((kind, example) -> {
+            if (kind.equals(ABORTED_IS_VISIBLE) || (kind.equals(TORN) && !warned)) {
+                verdicts.wrong(kind + ", and the plan does not say so", example);
+            }
+        });
+    }
 
     static void check(Restored restored, Verdicts verdicts) {
         restored.told.steps.forEach((cursor, steps) -> check(restored, cursor, steps, verdicts));
@@ -69,12 +89,11 @@ final class StepChecks {
 
     private static void checkVisible(Restored restored, Step step, Verdicts verdicts) {
         if (!restored.crash.mayKnow(step.commit())) {
-            verdicts.wrong("an aborted or undecided transaction is visible", step);
+            verdicts.wrong(ABORTED_IS_VISIBLE, step);
             return;
         }
         missing(restored, step.written())
-                .ifPresent(
-                        sent -> verdicts.wrong("a transaction is torn", step + " lacks " + sent));
+                .ifPresent(sent -> verdicts.wrong(TORN, step + " lacks " + sent));
         missing(restored, step.read())
                 .ifPresent(sent ->
                         verdicts.wrong("a transaction lacks its input", step + " lacks " + sent));
