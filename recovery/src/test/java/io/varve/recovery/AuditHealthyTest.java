@@ -65,6 +65,15 @@ class AuditHealthyTest {
     }
 
     @Test
+    void aRestoredClusterWhoseNewestTopicHadNoDescriptionYet() throws Exception {
+        LivedCluster lived = AuditedBuckets.lived(2);
+        lived.cluster.createTopic("newest", 1, Map.of());
+        lived.cluster.journalAll();
+        AuditedBuckets.restore(lived);
+        isHealthy(lived.store);
+    }
+
+    @Test
     void aRestoredClusterThatMadeAnotherShard() throws Exception {
         LivedCluster lived = AuditedBuckets.restored(6);
         lived.cluster.shards.put(

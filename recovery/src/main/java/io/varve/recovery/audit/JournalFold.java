@@ -46,7 +46,9 @@ final class JournalFold {
 
     void start(ShardCheckpoint checkpoint) {
         walk = ShardWalk.from(checkpoint);
-        ofCheckpoint.addAll(walk.partitions().keySet());
+        if (checkpoint.endIndex() > 0) {
+            ofCheckpoint.addAll(walk.partitions().keySet());
+        }
         nextIndex = walk.endIndex();
     }
 

@@ -30,7 +30,8 @@ record ShardState(
         List<ObjectInfo> doomedJournals) {
     /// A partition as its shard knows it.
     ///
-    /// @param inCheckpoint whether the checkpoint has it, not only a journal
+    /// @param inCheckpoint whether a checkpoint of the shard's own leader has it, not only a
+    ///   journal or the first checkpoint that a restore or a move wrote
     /// @param journaled what journals hold that are needed or follow on the checkpoint
     record Known(
             PartitionId id,

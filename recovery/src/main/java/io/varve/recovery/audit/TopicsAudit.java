@@ -190,7 +190,7 @@ final class TopicsAudit {
                 && !bucket.shards().knowsTopic(topicId);
     }
 
-    /// A checkpoint is written only after the copies of all its topics.
+    /// A leader writes a checkpoint only after the copies of all its topics.
     private void missingCopies() {
         for (PartitionId id : bucket.shards().open()) {
             ShardState.Known known = bucket.shards().known(id).orElseThrow();
