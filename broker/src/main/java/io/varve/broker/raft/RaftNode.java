@@ -177,6 +177,9 @@ public final class RaftNode implements AutoCloseable {
         RaftServer running = started();
         boolean isNew = !holds(running, id);
         if (isNew) {
+            if (members.size() == 1 && members.getFirst().name().equals(settings.self())) {
+                UnbornGroups.beginsAlone(folderOf(settings.directory(), group));
+            }
             List<RaftPeer> peers = members.stream().map(Peers::of).toList();
             RaftClientReply reply =
                     running.groupManagement(

@@ -2,6 +2,7 @@
 package io.varve.broker.raft;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -17,7 +18,20 @@ import org.slf4j.LoggerFactory;
 public final class UnbornGroups {
     private static final Logger LOG = LoggerFactory.getLogger(UnbornGroups.class);
 
+    /// An empty file in the folder of a group that began with this broker as its only member.
+    private static final String BEGAN_ALONE = "began-alone";
+
     private UnbornGroups() {}
+
+    /// Call before a group is created with this broker as its only member. Its first vote is then
+    /// not worth remembering, whatever other groups the broker has.
+    static void beginsAlone(Path group) throws IOException {
+        Files.createDirectories(group);
+        Files.write(group.resolve(BEGAN_ALONE), new byte[0]);
+        try (FileChannel folder = FileChannel.open(group)) {
+            folder.force(true);
+        }
+    }
 
     /// Call before the node is created.
     ///
@@ -59,7 +73,9 @@ public final class UnbornGroups {
                     return false;
                 }
             }
-            return alone || neverVoted(current.resolve("raft-meta"));
+            return alone
+                    || Files.exists(current.resolveSibling(BEGAN_ALONE))
+                    || neverVoted(current.resolve("raft-meta"));
         } catch (IOException e) {
             throw new java.io.UncheckedIOException("cannot read raft folder: " + current, e);
         }

@@ -29,6 +29,14 @@ class UnbornGroupsTest {
     }
 
     @Test
+    void groupThatBeganAloneAndOnlyVotedIsRemovedInAClusterToo() throws IOException {
+        UnbornGroups.beginsAlone(raft.resolve("a"));
+        Path group = group("term=1\nvotedFor=1-aa\n");
+
+        assertThat(UnbornGroups.remove(raft, false)).containsExactly(group);
+    }
+
+    @Test
     void groupWithALogOrMembersStays() throws IOException {
         Path withLog = group("term=0\nvotedFor=\n");
         Files.createFile(withLog.resolve("current/log_inprogress_0"));
