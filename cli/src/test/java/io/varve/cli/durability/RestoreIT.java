@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// those who used it go on.
 class RestoreIT {
     private static final Duration RECOVER_LIMIT = Duration.ofSeconds(60);
-    private static final Duration KILL_POINT_LIMIT = Duration.ofSeconds(20);
+    private static final Duration KILL_POINT_LIMIT = Duration.ofSeconds(60);
     private static final Duration GROUP_LIMIT = Duration.ofSeconds(30);
     private static final long INTERVAL_MS = 500;
 

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -151,9 +152,10 @@ class TopicRestoreIT {
         }
         List<Seen> after = read(cluster, "orders");
         assertThat(after).hasSize(before.size() + 100).containsAll(before);
-        int highest = before.stream().mapToInt(Seen::leaderEpoch).max().orElseThrow();
+        Map<Integer, Integer> highest = new HashMap<>();
+        before.forEach(seen -> highest.merge(seen.partition(), seen.leaderEpoch(), Math::max));
         assertThat(after.stream().filter(seen -> !before.contains(seen)))
-                .allSatisfy(seen -> assertThat(seen.leaderEpoch()).isGreaterThan(highest));
+                .allMatch(seen -> seen.leaderEpoch() > highest.get(seen.partition()));
     }
 
     /// Partition after partition.
