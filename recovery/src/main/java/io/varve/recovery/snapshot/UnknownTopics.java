@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeSet;
 
 /// Names topics that have objects in the bucket and that neither the metadata nor any shard knows.
@@ -34,7 +33,7 @@ final class UnknownTopics {
     static List<Finding> find(ObjectStore store, NavigableSet<String> known)
             throws ObjectStoreException {
         List<ObjectInfo> first = store.list(BucketKeys.TOPICS_PREFIX, "", PAGE_KEYS);
-        SortedSet<String> found = new TreeSet<>();
+        NavigableSet<String> found = new TreeSet<>();
         first.forEach(object -> folderOf(object.key()).ifPresent(found::add));
         if (first.size() == PAGE_KEYS) {
             String seen = first.getLast().key();
