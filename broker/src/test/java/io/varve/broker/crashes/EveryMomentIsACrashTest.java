@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
@@ -85,7 +85,7 @@ class EveryMomentIsACrashTest {
         List<Integer> all =
                 new ArrayList<>(IntStream.rangeClosed(life.first(), end).boxed().toList());
         Collections.shuffle(all, random);
-        SortedSet<Integer> positions =
+        NavigableSet<Integer> positions =
                 new TreeSet<>(all.subList(0, Math.min(prefixes, all.size())));
         for (int moved : life.justMoved()) {
             IntStream.rangeClosed(moved, Math.min(end, moved + BEHIND_A_MOVE))
