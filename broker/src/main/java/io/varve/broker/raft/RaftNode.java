@@ -176,8 +176,9 @@ public final class RaftNode implements AutoCloseable {
         DivisionStateMachine machine = (DivisionStateMachine) machineOf(id);
         RaftServer running = started();
         boolean isNew = !holds(running, id);
+        boolean isFirst = !members.isEmpty() && members.getFirst().name().equals(settings.self());
         if (isNew) {
-            if (members.size() == 1 && members.getFirst().name().equals(settings.self())) {
+            if (isFirst && members.size() == 1) {
                 UnbornGroups.beginsAlone(folderOf(settings.directory(), group));
             }
             List<RaftPeer> peers = members.stream().map(Peers::of).toList();
@@ -195,7 +196,6 @@ public final class RaftNode implements AutoCloseable {
             }
         }
         RaftServer.Division division = running.getDivision(id);
-        boolean isFirst = !members.isEmpty() && members.getFirst().name().equals(settings.self());
         FirstElection.begin(division, isNew && isFirst);
         handle.open(new RaftGroupHandle.Opened(running, division, machine, clientId, callIds));
     }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.raft;
 
+import io.varve.broker.log.DurableFile;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -27,10 +27,8 @@ public final class UnbornGroups {
     /// not worth remembering, whatever other groups the broker has.
     static void beginsAlone(Path group) throws IOException {
         Files.createDirectories(group);
-        Files.write(group.resolve(BEGAN_ALONE), new byte[0]);
-        try (FileChannel folder = FileChannel.open(group)) {
-            folder.force(true);
-        }
+        DurableFile.replace(
+                group.resolve(BEGAN_ALONE), group.resolve(BEGAN_ALONE + ".tmp"), new byte[0]);
     }
 
     /// Call before the node is created.
