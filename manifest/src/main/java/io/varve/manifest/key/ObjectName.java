@@ -3,6 +3,7 @@ package io.varve.manifest.key;
 
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.ShardId;
+import io.varve.manifest.pack.DirectSegment;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -120,6 +121,12 @@ public sealed interface ObjectName {
             long madeForVersion,
             long random)
             implements ObjectName {
+        /// Whether it was put before its journal. Then its key says nothing of whether its records
+        /// are part of the partition: only a journal or a manifest that names it does.
+        public boolean isDirect() {
+            return madeForVersion == DirectSegment.MADE_FOR_VERSION;
+        }
+
         @Override
         public String key() {
             return BucketKeys.segmentPrefix(topicName, partition)

@@ -17,7 +17,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Index and trailer of a pack as bytes, version 1 (docs/formats/pack-v1.md).
+/// Index and trailer of a pack as bytes, version 1 (docs/formats/pack-v1.md), and version 2 for a
+/// journal or roll-up that names direct segments (pack-v2.md).
 ///
 /// ```
 /// "VRVPACK1" | sections | index | trailer: index position 8 | index length 4 | index CRC 4 | version 2 | flags 2 | trailer CRC 4 | "VRVPACK1"
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// "damaged".
 final class PackCodec {
     static final int VERSION = 1;
+    static final int VERSION_WITH_DIRECT = 2;
     static final int TRAILER_BYTES = 32;
     private static final byte[] MAGIC = "VRVPACK1".getBytes(StandardCharsets.US_ASCII);
     static final int MAGIC_BYTES = 8;
@@ -35,6 +37,8 @@ final class PackCodec {
     private static final int SECTION_BYTES_MIN = 114;
     private static final int FACT_BYTES_MIN = 5;
     private static final int SPARSE_POINT_BYTES = 24;
+
+    private static final int DIRECT_FLAG = 1;
 
     private static final int OPENED = 1;
     private static final int TOPIC_CHANGED = 2;
@@ -45,7 +49,11 @@ final class PackCodec {
     private PackCodec() {}
 
     /// The trailer's contents.
-    record Trailer(long indexPosition, int indexLength, int indexCrc) {}
+    record Trailer(long indexPosition, int indexLength, int indexCrc, int version) {}
+
+    private static int versionOf(List<PackSection> sections) {
+        return sections.stream().anyMatch(PackSection::isDirect) ? VERSION_WITH_DIRECT : VERSION;
+    }
 
     static ByteBuffer magic() {
         return ByteBuffer.wrap(MAGIC.clone());
@@ -74,7 +82,8 @@ final class PackCodec {
     }
 
     private static void writeSection(ByteWriter out, PackSection section) {
-        out.i16(0);
+        DirectSegment direct = section.direct();
+        out.i16(direct == null ? 0 : DIRECT_FLAG);
         StateCodec.writePartition(out, section.partition());
         out.text(section.topicName())
                 .i64(section.baseOffset())
@@ -94,6 +103,12 @@ final class PackCodec {
                 point -> out.i64(point.offset()).i64(point.maxTimestampMs()).i64(point.position()));
         out.i32(section.chunkBytes());
         out.list(section.chunkCrcs(), out::i32);
+        if (direct != null) {
+            out.i32(direct.generation())
+                    .i64(direct.random())
+                    .i64(direct.bytes())
+                    .i32(direct.indexCrc());
+        }
     }
 
     private static void writeFact(ByteWriter out, ControlFact fact) {
@@ -119,9 +134,10 @@ final class PackCodec {
     }
 
     /// @param indexPosition bytes in front of the index
-    static ByteBuffer writeTrailer(long indexPosition, int indexLength, int indexCrc) {
+    static ByteBuffer writeTrailer(
+            long indexPosition, int indexLength, int indexCrc, List<PackSection> sections) {
         ByteWriter out = new ByteWriter();
-        out.i64(indexPosition).i32(indexLength).i32(indexCrc).i16(VERSION).i16(0);
+        out.i64(indexPosition).i32(indexLength).i32(indexCrc).i16(versionOf(sections)).i16(0);
         out.i32(out.crc32c()).raw(MAGIC);
         return out.written();
     }
@@ -145,16 +161,16 @@ final class PackCodec {
                             + objectBytes);
         }
         ByteReader in = new ByteReader(trailer, object);
-        Trailer read = new Trailer(in.i64(), in.i32(), in.i32());
-        int version = in.i16();
+        Trailer read = new Trailer(in.i64(), in.i32(), in.i32(), in.i16());
+        int version = read.version();
         int flags = in.i16();
         if (in.i32() != Crc32c.of(trailer.slice(0, TRAILER_CRC_AT))) {
             throw in.corrupt("pack trailer crc mismatch: bytes=" + objectBytes);
         }
-        if (version > VERSION) {
-            throw new VersionTooNewException(object, version, VERSION);
+        if (version > VERSION_WITH_DIRECT) {
+            throw new VersionTooNewException(object, version, VERSION_WITH_DIRECT);
         }
-        if (version != VERSION || flags != 0) {
+        if (version < VERSION || flags != 0) {
             throw in.corrupt("bad pack version: version=" + version + ", flags=" + flags);
         }
         long end = read.indexPosition() + read.indexLength() + TRAILER_BYTES;
@@ -184,6 +200,14 @@ final class PackCodec {
             PackFacts facts = readFacts(in);
             List<PackSection> sections = in.list(SECTION_BYTES_MIN, () -> readSection(in, slim));
             in.end();
+            if (trailer.version() != versionOf(sections)
+                    || (trailer.version() != VERSION && facts.kind() == PackKind.SEGMENT)) {
+                throw in.corrupt(
+                        "pack version does not fit its sections: version="
+                                + trailer.version()
+                                + ", kind="
+                                + facts.kind());
+            }
             checkCover(sections, trailer.indexPosition(), in);
             return new PackIndex(facts, sections, trailer.indexCrc(), objectBytes);
         } catch (IllegalArgumentException e) {
@@ -195,6 +219,11 @@ final class PackCodec {
     private static void checkCover(List<PackSection> sections, long indexPosition, ByteReader in) {
         long position = MAGIC_BYTES;
         for (PackSection section : sections) {
+            DirectSegment direct = section.direct();
+            if (direct != null) {
+                checkDirect(section, direct, in);
+                continue;
+            }
             if (section.position() != position) {
                 throw in.corrupt(
                         "pack sections are not adjacent: partition="
@@ -215,6 +244,22 @@ final class PackCodec {
         }
     }
 
+    private static void checkDirect(PackSection section, DirectSegment direct, ByteReader in) {
+        if (!section.hasRecords()
+                || section.position() != MAGIC_BYTES
+                || section.length() > direct.bytes() - MAGIC_BYTES - TRAILER_BYTES) {
+            throw in.corrupt(
+                    "section does not fit its direct segment: partition="
+                            + section.partition()
+                            + ", position="
+                            + section.position()
+                            + ", length="
+                            + section.length()
+                            + ", bytes="
+                            + direct.bytes());
+        }
+    }
+
     private static PackFacts readFacts(ByteReader in) {
         PackKind kind = kindOf(in.u8(), in);
         String clusterId = in.text();
@@ -226,7 +271,7 @@ final class PackCodec {
 
     private static PackSection readSection(ByteReader in, @Nullable SlimSections slim) {
         int flags = in.i16();
-        if (flags != 0) {
+        if (flags != 0 && flags != DIRECT_FLAG) {
             throw in.corrupt("unknown section flags: flags=" + flags);
         }
         PartitionId partition = StateCodec.readPartition(in);
@@ -251,7 +296,10 @@ final class PackCodec {
                 slim == null ? readControlFacts(in) : withoutControlFacts(in),
                 in.list(SPARSE_POINT_BYTES, () -> new SparsePoint(in.i64(), in.i64(), in.i64())),
                 in.i32(),
-                in.list(Integer.BYTES, in::i32));
+                in.list(Integer.BYTES, in::i32),
+                flags == DIRECT_FLAG
+                        ? new DirectSegment(in.i32(), in.i64(), in.i64(), in.i32())
+                        : null);
     }
 
     private static List<ProducerState> withoutProducers(ByteReader in) {

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// is larger than the guess), then ranges of sections, always whole chunks, each checked. Keeps
 /// nothing. Thread-safe.
 ///
+/// The bytes of a section are read where they are: see [PackSection#objectKey].
+///
 /// All methods throw [CorruptObjectException] when the bytes are not what they claim to be.
 public final class PackReader {
     /// How much of the tail is fetched at first: holds the index of most packs.
@@ -143,7 +145,12 @@ public final class PackReader {
         }
         long from = (long) firstChunk * section.chunkBytes();
         long to = (long) (endChunk - 1) * section.chunkBytes() + section.chunkLength(endChunk - 1);
-        ByteBuffer bytes = span(store, key, section.position() + from, Math.toIntExact(to - from));
+        ByteBuffer bytes =
+                span(
+                        store,
+                        section.objectKey(key),
+                        section.position() + from,
+                        Math.toIntExact(to - from));
         checkChunks(key, section, firstChunk, endChunk, bytes);
         return bytes;
     }
@@ -199,7 +206,7 @@ public final class PackReader {
         if (bytes.remaining() != section.chunkLength(chunk) || crc != expected) {
             throw new CorruptObjectException(
                     "chunk crc mismatch: object="
-                            + key
+                            + section.objectKey(key)
                             + ", partition="
                             + section.partition()
                             + ", chunk="

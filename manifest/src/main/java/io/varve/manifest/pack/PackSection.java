@@ -2,16 +2,18 @@
 package io.varve.manifest.pack;
 
 import io.varve.manifest.PartitionId;
+import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.state.AbortedTxn;
 import io.varve.manifest.state.EpochStart;
 import io.varve.manifest.state.ProducerState;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// One partition's part of a pack, as the pack's index tells it. A section without records has
 /// baseOffset == endOffset and length 0 and carries control facts only.
 ///
-/// @param position where the section's bytes start in the object
+/// @param position where the section's bytes start in the object that holds them: [#objectKey]
 /// @param length bytes of the section
 /// @param epochs leader epochs that occur here, each with the first offset of it in this section
 /// @param aborted aborted transactions that touch this section
@@ -21,6 +23,7 @@ import java.util.function.Predicate;
 ///   section's start
 /// @param chunkBytes size of the chunks that carry a checksum (the last one is shorter)
 /// @param chunkCrcs CRC32C of each chunk of the section
+/// @param direct the object that holds the bytes; null when they are in the pack itself
 public record PackSection(
         PartitionId partition,
         String topicName,
@@ -38,7 +41,8 @@ public record PackSection(
         List<ControlFact> facts,
         List<SparsePoint> sparseIndex,
         int chunkBytes,
-        List<Integer> chunkCrcs) {
+        List<Integer> chunkCrcs,
+        @Nullable DirectSegment direct) {
 
     /// Where to start reading: a batch border.
     ///
@@ -87,6 +91,46 @@ public record PackSection(
         checkSparseIndex(partition, sparseIndex, endOffset, length);
     }
 
+    /// A section whose bytes are in the pack itself.
+    public PackSection(
+            PartitionId partition,
+            String topicName,
+            long baseOffset,
+            long endOffset,
+            long firstTimestampMs,
+            long maxTimestampMs,
+            long position,
+            long length,
+            int batchCount,
+            long recordCount,
+            List<EpochStart> epochs,
+            List<AbortedTxn> aborted,
+            List<ProducerState> producers,
+            List<ControlFact> facts,
+            List<SparsePoint> sparseIndex,
+            int chunkBytes,
+            List<Integer> chunkCrcs) {
+        this(
+                partition,
+                topicName,
+                baseOffset,
+                endOffset,
+                firstTimestampMs,
+                maxTimestampMs,
+                position,
+                length,
+                batchCount,
+                recordCount,
+                epochs,
+                aborted,
+                producers,
+                facts,
+                sparseIndex,
+                chunkBytes,
+                chunkCrcs,
+                null);
+    }
+
     private static long chunksOf(long length, int chunkBytes) {
         return (length + chunkBytes - 1) / chunkBytes;
     }
@@ -126,8 +170,34 @@ public record PackSection(
         return topicName.startsWith("__");
     }
 
-    /// The same bytes at another place.
+    /// Whether the bytes are in a segment object that the journal only names.
+    public boolean isDirect() {
+        return direct != null;
+    }
+
+    /// The key of the object that holds the bytes.
+    ///
+    /// @param packKey of the pack whose index has this section
+    public String objectKey(String packKey) {
+        return direct == null
+                ? packKey
+                : BucketKeys.segment(
+                        topicName,
+                        partition,
+                        baseOffset,
+                        endOffset,
+                        direct.generation(),
+                        DirectSegment.MADE_FOR_VERSION,
+                        direct.random());
+    }
+
+    /// The same bytes at another place, of the pack that the reader is told to read.
     public PackSection at(long otherPosition) {
+        return with(otherPosition, facts, null);
+    }
+
+    PackSection with(
+            long otherPosition, List<ControlFact> otherFacts, @Nullable DirectSegment holder) {
         return new PackSection(
                 partition,
                 topicName,
@@ -142,10 +212,11 @@ public record PackSection(
                 epochs,
                 aborted,
                 producers,
-                facts,
+                otherFacts,
                 sparseIndex,
                 chunkBytes,
-                chunkCrcs);
+                chunkCrcs,
+                holder);
     }
 
     public boolean hasRecords() {

@@ -8,6 +8,7 @@ import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -50,13 +51,15 @@ public final class PackTails {
         ObjectSlice tail = store.get(key, ByteRange.tail(tailBytes));
         PackIndex index = PackReader.open(store, key, tail, slim);
         Map<PartitionId, ByteBuffer> internal = new HashMap<>();
-        if (index.sections().isEmpty()) {
+        List<PackSection> inside =
+                index.sections().stream().filter(section -> !section.isDirect()).toList();
+        if (inside.isEmpty()) {
             return new Tail(index, internal);
         }
-        PackSection last = index.sections().getLast();
+        PackSection last = inside.getLast();
         long indexPosition = last.position() + last.length();
         long from = indexPosition;
-        for (PackSection section : index.sections().reversed()) {
+        for (PackSection section : inside.reversed()) {
             if (!PackSection.isInternal(section.topicName())
                     || indexPosition - section.position() > INTERNAL_BYTES_MAX) {
                 break;

@@ -8,6 +8,7 @@ import io.varve.manifest.state.AbortedTxn;
 import io.varve.manifest.state.PartitionLedger;
 import io.varve.objectstore.BodyBlocks;
 import io.varve.objectstore.ObjectBody;
+import io.varve.objectstore.ObjectStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -20,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// partition while they are read, and no byte is copied. To a file (up to 512 MiB) bytes leave at
 /// once, so opening a section seals the one before. Records that can be read again when the object
 /// is put (segments) are kept nowhere.
+///
+/// A journal may [#detach] sections: each becomes a segment object that the journal only names.
 ///
 /// The sums of chunks and object follow from those of the batches ([Crc32c]).
 ///
@@ -48,12 +52,18 @@ public final class PackWriter implements AutoCloseable {
     /// A pack that is complete: what its index says, and its bytes.
     public record Written(PackIndex index, ObjectBody body) {}
 
+    /// A direct segment. It must be in the bucket before the journal that names it.
+    public record Detached(String key, Written pack) {}
+
     private final int chunkBytes;
     private final @Nullable FileOutput file;
     private final @Nullable Supplier<BodyBlocks> readAgain;
+    private final Map<PartitionId, DirectSegment> detached = new HashMap<>();
     private final List<SectionBuilder> sections = new ArrayList<>();
     private final Map<PartitionId, List<ByteBuffer>> buffers = new HashMap<>();
     private final Set<PartitionId> partitions = new HashSet<>();
+    private final List<PackSection> named = new ArrayList<>();
+    private @Nullable Function<List<PackSection>, BodyBlocks> elsewhere;
     private boolean verifies = true;
     private boolean finished;
 
@@ -144,12 +154,74 @@ public final class PackWriter implements AutoCloseable {
             }
             section = new SectionBuilder(ledger, aborted, chunkBytes, verifies, file);
         } else {
-            List<ByteBuffer> own = new ArrayList<>();
-            section = new SectionBuilder(ledger, aborted, chunkBytes, verifies, own::add);
-            buffers.put(ledger.id(), own);
+            section =
+                    new SectionBuilder(
+                            ledger,
+                            aborted,
+                            chunkBytes,
+                            verifies,
+                            batches -> hold(ledger.id(), batches));
         }
         sections.add(section);
         return section;
+    }
+
+    private void hold(PartitionId partition, ByteBuffer batches) {
+        if (elsewhere == null) {
+            buffers.computeIfAbsent(partition, _ -> new ArrayList<>()).add(batches);
+        }
+    }
+
+    /// A pack in memory lets go of its buffers, and keeps none from now on.
+    ///
+    /// @param batches gives the bytes of these sections one after another, each time it is asked
+    public void letGo(Function<List<PackSection>, BodyBlocks> batches) {
+        requireInMemory();
+        elsewhere = batches;
+        buffers.clear();
+    }
+
+    /// Seals a section of a journal in memory and makes a segment of it, which the journal will
+    /// name.
+    ///
+    /// @param facts of the segment; its generation and `random` become parts of the key
+    /// @throws IllegalStateException see [SectionBuilder#canBeSegment]
+    public Detached detach(SectionBuilder section, PackFacts facts, long random)
+            throws IOException {
+        requireInMemory();
+        if (!section.canBeSegment(ObjectStore.MAX_OBJECT_BYTES)
+                || detached.containsKey(section.partition())) {
+            throw new IllegalStateException(
+                    "section cannot be a segment: partition=" + section.partition());
+        }
+        PackSection entry =
+                section.toSection(PackCodec.MAGIC_BYTES)
+                        .with(PackCodec.MAGIC_BYTES, List.of(), null);
+        Written pack = written(facts, List.of(entry));
+        DirectSegment direct =
+                new DirectSegment(
+                        facts.shard().generation(),
+                        random,
+                        pack.index().objectBytes(),
+                        pack.index().indexCrc());
+        detached.put(section.partition(), direct);
+        return new Detached(entry.with(entry.position(), List.of(), direct).objectKey(""), pack);
+    }
+
+    /// Takes a direct section of another pack into a roll-up: the entry, and none of its bytes.
+    public void name(PackSection direct) {
+        requireInMemory();
+        if (!direct.isDirect() || !partitions.add(direct.partition())) {
+            throw new IllegalStateException(
+                    "not direct, or a second section: partition=" + direct.partition());
+        }
+        named.add(direct);
+    }
+
+    private void requireInMemory() {
+        if (file != null || readAgain != null || finished) {
+            throw new IllegalStateException("not an open pack in memory");
+        }
     }
 
     /// Bytes of all sections so far; the index comes on top.
@@ -170,24 +242,37 @@ public final class PackWriter implements AutoCloseable {
             sections.sort(
                     Comparator.comparing(section -> PackSection.isInternal(section.topicName())));
         }
-        List<PackSection> entries = new ArrayList<>(sections.size());
+        List<PackSection> entries = new ArrayList<>(named);
         long position = PackCodec.MAGIC_BYTES;
         for (SectionBuilder section : sections) {
             PackSection entry = section.toSection(position);
-            entries.add(entry);
-            position += entry.length();
+            DirectSegment direct = detached.get(section.partition());
+            if (direct == null) {
+                entries.add(entry);
+                position += entry.length();
+            } else {
+                entries.add(entry.with(PackCodec.MAGIC_BYTES, entry.facts(), direct));
+            }
         }
+        return written(facts, entries);
+    }
+
+    private Written written(PackFacts facts, List<PackSection> entries) throws IOException {
+        List<PackSection> inside =
+                entries.stream().filter(entry -> entry.hasRecords() && !entry.isDirect()).toList();
+        long position =
+                PackCodec.MAGIC_BYTES + inside.stream().mapToLong(PackSection::length).sum();
         ByteWriter index = PackCodec.writeIndex(facts, entries);
         int indexCrc = index.crc32c();
-        ByteBuffer trailer = PackCodec.writeTrailer(position, index.size(), indexCrc);
+        ByteBuffer trailer = PackCodec.writeTrailer(position, index.size(), indexCrc, entries);
         long objectBytes = position + index.size() + PackCodec.TRAILER_BYTES;
         int crc = Crc32c.of(PackCodec.magic());
-        for (PackSection entry : entries) {
+        for (PackSection entry : inside) {
             crc = Crc32c.joined(crc, crcOf(entry), entry.length());
         }
         crc = Crc32c.joined(crc, indexCrc, index.size());
         crc = Crc32c.joined(crc, Crc32c.of(trailer), trailer.remaining());
-        ObjectBody body = body(index.written(), trailer, objectBytes, crc);
+        ObjectBody body = body(inside, index.written(), trailer, objectBytes, crc);
         if (body.bytes() != objectBytes) {
             throw new IllegalStateException(
                     "pack has another size than planned: bytes="
@@ -211,7 +296,12 @@ public final class PackWriter implements AutoCloseable {
         return crc;
     }
 
-    private ObjectBody body(ByteBuffer index, ByteBuffer trailer, long objectBytes, int crc)
+    private ObjectBody body(
+            List<PackSection> inside,
+            ByteBuffer index,
+            ByteBuffer trailer,
+            long objectBytes,
+            int crc)
             throws IOException {
         if (file != null) {
             file.write(index);
@@ -219,19 +309,20 @@ public final class PackWriter implements AutoCloseable {
             file.close();
             return ObjectBody.ofFile(file.path, file.bytes, crc);
         }
-        if (readAgain != null) {
+        Function<List<PackSection>, BodyBlocks> from = elsewhere;
+        Supplier<BodyBlocks> records = from == null ? readAgain : () -> from.apply(inside);
+        if (records != null) {
             return ObjectBody.ofBlocks(
                     objectBytes,
                     crc,
                     () ->
                             BodyBlocks.of(List.of(PackCodec.magic()))
-                                    .then(readAgain.get())
+                                    .then(records.get())
                                     .then(BodyBlocks.of(List.of(index, trailer))));
         }
         List<ByteBuffer> all = new ArrayList<>();
         all.add(PackCodec.magic());
-        sections.forEach(
-                section -> all.addAll(buffers.getOrDefault(section.partition(), List.of())));
+        inside.forEach(section -> all.addAll(buffers.getOrDefault(section.partition(), List.of())));
         all.add(index);
         all.add(trailer);
         return ObjectBody.of(all, crc);

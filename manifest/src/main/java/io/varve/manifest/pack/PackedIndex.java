@@ -27,7 +27,8 @@ public record PackedIndex(
         int indexBytes = tail.size();
         long position = whole.objectBytes() - indexBytes - PackCodec.TRAILER_BYTES;
         byte[] trailer = new byte[PackCodec.TRAILER_BYTES];
-        PackCodec.writeTrailer(position, indexBytes, whole.indexCrc()).get(trailer);
+        PackCodec.writeTrailer(position, indexBytes, whole.indexCrc(), whole.sections())
+                .get(trailer);
         tail.raw(trailer);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (Deflater deflater = new Deflater(Deflater.BEST_SPEED)) {

@@ -129,17 +129,34 @@ public final class SectionBuilder {
     ///
     /// @return a view of the buffer; empty when the section is full
     public ByteBuffer fitting(ByteBuffer batches, long objectBytesMax) {
-        long rowBytes =
-                SectionSize.ofRows(
-                        producerIds.size(),
-                        Math.min(
-                                producerBatchCount,
-                                (long) producerIds.size() * ProducerState.BATCHES_MAX),
-                        epochs.size(),
-                        sparseIndex.size());
         return batches.slice(
                 batches.position(),
-                sizeBound.fitting(Batches.in(batches), length, rowBytes, objectBytesMax));
+                sizeBound.fitting(Batches.in(batches), length, indexBytes(), objectBytesMax));
+    }
+
+    /// About what producers, epochs and sparse points add to the index.
+    public long indexBytes() {
+        return SectionSize.ofRows(
+                producerIds.size(),
+                Math.min(producerBatchCount, (long) producerIds.size() * ProducerState.BATCHES_MAX),
+                epochs.size(),
+                sparseIndex.size());
+    }
+
+    /// Whether this section of a journal can be a segment object of at most that size: it has
+    /// records, and no transaction is open at its end.
+    public boolean canBeSegment(long objectBytesMax) {
+        // A journal knows up to five batches of a producer from before the section.
+        long rowBytes =
+                SectionSize.ofRows(
+                                producerIds.size(),
+                                (long) producerIds.size() * ProducerState.BATCHES_MAX,
+                                epochs.size(),
+                                sparseIndex.size())
+                        + (long) aborted().size() * SectionSize.ABORTED_BYTES;
+        return length > 0
+                && ledger.lastStableOffset() == ledger.highWatermark()
+                && sizeBound.fits(length, rowBytes, objectBytesMax);
     }
 
     /// Whether one more batch is [#fitting].
@@ -181,6 +198,10 @@ public final class SectionBuilder {
     /// Which partition this is a section of.
     public PartitionId partition() {
         return ledger.id();
+    }
+
+    public long baseOffset() {
+        return baseOffset;
     }
 
     /// First offset behind what was appended.
@@ -320,7 +341,7 @@ public final class SectionBuilder {
         return producerIds.stream().map(ledger::producer).flatMap(Optional::stream).toList();
     }
 
-    String topicName() {
+    public String topicName() {
         return ledger.topicName();
     }
 }

@@ -54,7 +54,7 @@ public final class SectionReader {
     private SectionReader(
             Chunks chunks, String key, PackSection section, Range range, int readBytes) {
         this.chunks = chunks;
-        this.key = key;
+        this.key = section.objectKey(key);
         this.section = section;
         this.range = range;
         this.readBytes = readBytes;

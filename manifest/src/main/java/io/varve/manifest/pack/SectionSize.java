@@ -23,7 +23,7 @@ final class SectionSize {
     // The sizes of the index's rows: docs/formats/pack-v1.md.
     private static final int PRODUCER_BYTES = 35;
     private static final int PRODUCER_BATCH_BYTES = 32;
-    private static final int ABORTED_BYTES = 32;
+    static final int ABORTED_BYTES = 32;
     private static final int EPOCH_BYTES = 12;
     private static final int SPARSE_POINT_BYTES = 24;
 
@@ -54,12 +54,24 @@ final class SectionSize {
                 + (long) sparsePoints * SPARSE_POINT_BYTES;
     }
 
+    /// Whether a whole section certainly fits.
+    ///
+    /// @param rowBytes with those of its aborted transactions
+    boolean fits(long recordBytes, long rowBytes, long objectBytesMax) {
+        long index = rowBytes + Math.ceilDiv(recordBytes, chunkBytes) * Integer.BYTES;
+        return index <= INDEX_BYTES_MAX && recordBytes + index <= roomIn(objectBytesMax);
+    }
+
+    private static long roomIn(long objectBytesMax) {
+        return objectBytesMax - objectBytesMax / ENCRYPTION_PARTS - FIXED_BYTES;
+    }
+
     /// How many bytes of leading batches certainly fit.
     ///
     /// @param recordBytes, rowBytes of the section so far; see [#ofRows]
     int fitting(
             Iterable<BatchHeader> batches, long recordBytes, long rowBytes, long objectBytesMax) {
-        long bytesMax = objectBytesMax - objectBytesMax / ENCRYPTION_PARTS - FIXED_BYTES;
+        long bytesMax = roomIn(objectBytesMax);
         long rows = rowBytes;
         int fitting = 0;
         for (BatchHeader batch : batches) {

@@ -62,6 +62,7 @@ public final class SlimSections {
                 List.of(),
                 section.sparseIndex(),
                 section.chunkBytes(),
-                section.chunkCrcs());
+                section.chunkCrcs(),
+                section.direct());
     }
 }

@@ -3,6 +3,7 @@ package io.varve.manifest.partition;
 
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.key.BucketKeys;
+import io.varve.manifest.pack.DirectSegment;
 import io.varve.manifest.pack.PackIndex;
 import io.varve.manifest.pack.PackSection;
 import org.jspecify.annotations.Nullable;
@@ -115,6 +116,22 @@ public record SegmentEntry(
                 section.recordCount(),
                 pack.indexCrc(),
                 compacted);
+    }
+
+    /// The direct segment that a journal's section names.
+    public static SegmentEntry of(PackSection section, DirectSegment direct) {
+        return new SegmentEntry(
+                section.baseOffset(),
+                section.endOffset(),
+                section.endOffset(),
+                direct.generation(),
+                DirectSegment.MADE_FOR_VERSION,
+                direct.random(),
+                direct.bytes(),
+                section.maxTimestampMs(),
+                section.recordCount(),
+                direct.indexCrc(),
+                false);
     }
 
     /// The key of the object.
