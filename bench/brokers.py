@@ -17,6 +17,10 @@ ROOT = HERE.parent
 HOME = pathlib.Path(os.environ.get("BENCH_HOME", pathlib.Path.home() / ".cache/varve-bench"))
 KAFKA = "4.3.1"
 HEAP = "-Xms1g -Xmx1g"
+SHIPPED, FLUSHING, TIERED, TIERED_FLUSHING = PEERS = ("kafka", "kafka-fsync", "kafka-tiered", "kafka-tiered-fsync")
+# Both sides look at retention this often, and keep what it removes this long.
+RETENTION_CHECK_MS = 5_000
+WINDOW_MS = 10_000
 # With --tls: where the brokers' certificate is.
 TLS = None
 
@@ -46,9 +50,9 @@ def free_ports(count):
 
 
 def kafka_jars():
-    """Kafka's broker as it is released, fetched once."""
+    """Kafka's broker as it is released, and the test jar with its local tiered storage, fetched once."""
     libs = HOME / "libs"
-    if not (libs / f"kafka-server-{KAFKA}.jar").exists():
+    if not (libs / f"kafka-storage-{KAFKA}-test.jar").exists():
         subprocess.run([ROOT / "mvnw", "-q", "-B", "-f", HERE / "kafka/pom.xml", f"-Dkafka.version={KAFKA}",
                         "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies",
                         f"-DoutputDirectory={libs}", "-DincludeScope=runtime"], check=True)
@@ -58,8 +62,8 @@ def kafka_jars():
 class Cluster:
     """One or more brokers of one kind: started empty, stopped and deleted at the end of a `with`.
 
-    They are called kafka (as shipped), kafka-fsync (a flush before each answer, as Varve does it), or as one likes: then
-    they are Varve, as the checkout has it. `more` are settings for Varve."""
+    They are called as one of PEERS (fsync: a flush before each answer, as Varve does it; tiered: closed segments are copied
+    to the bucket's folder), or as one likes: then they are Varve, as the checkout has it. `more` are settings for Varve."""
 
     def __init__(self, name, size, data, bucket, checkout, more):
         self.name, self.size, self.checkout, self.more = name, size, checkout, more
@@ -74,34 +78,70 @@ class Cluster:
     def is_varve(self):
         return not self.name.startswith("kafka")
 
+    @property
+    def is_tiered(self) -> bool:
+        return self.name in (TIERED, TIERED_FLUSHING)
+
     def __enter__(self):
-        for folder in (self.folder, self.bucket):
-            shutil.rmtree(folder, ignore_errors=True)
+        self.delete()
+        formatting = []
         for node in range(self.size):
             folder = self.folder / str(node + 1)
             folder.mkdir(parents=True)
             (folder / "server.properties").write_text(self.properties(node))
             if not self.is_varve:
-                with open(folder / "format.log", "w") as log:
-                    subprocess.run([*self.kafka("kafka.tools.StorageTool"), "format", "-t", "MkU3OEVBNTcwNTJENDM2Qg",
-                                    "-c", folder / "server.properties"], stdout=log, stderr=log, check=True)
-        self.start()
+                with open(folder / "out.log", "w") as log:
+                    formatting.append(subprocess.Popen([*self.kafka("kafka.tools.StorageTool", "-XX:TieredStopAtLevel=1"), "format", "-t",
+                                                        "MkU3OEVBNTcwNTJENDM2Qg", "-c", folder / "server.properties"], stdout=log, stderr=log))
+        try:
+            if any([process.wait() for process in formatting]):
+                raise SystemExit(f"{self.name} could not format its folders:\n{self.logs()}")
+            self.start()
+        except BaseException:
+            self.__exit__()
+            raise
         return self
 
     def __exit__(self, *_):
+        # Kafka's last broker waits for a quorum that is gone. Varve stops in order, so that a profiler in it writes its file.
+        if not self.is_varve:
+            for process in filter(None, self.processes):
+                process.kill()
         self.stop()
+        self.delete()
+
+    def delete(self) -> None:
         for folder in (self.folder, self.bucket):
             shutil.rmtree(folder, ignore_errors=True)
 
-    def settings(self):
+    def logs(self) -> str:
+        return "".join((self.folder / str(node + 1) / "out.log").read_text()[-2000:] for node in range(self.size))
+
+    def pids(self) -> str:
+        return ",".join(str(process.pid) for process in self.processes)
+
+    def settings(self) -> dict[str, object]:
         """What differs from the defaults, apart from addresses and folders."""
-        cluster = {"default.replication.factor": 3, "min.insync.replicas": 2} if self.size > 1 else {}
+        settings: dict[str, object] = {"default.replication.factor": 3, "min.insync.replicas": 2} if self.size > 1 else {}
+        settings["group.initial.rebalance.delay.ms"] = 0
         if self.is_varve:
-            return cluster | self.more
+            settings |= self.more
+            if "`restore.window.ms`" not in (self.checkout / "docs/configuration.md").read_text():  # an older checkout
+                settings.pop("restore.window.ms", None)
+            return settings
+        settings |= {"log.retention.check.interval.ms": RETENTION_CHECK_MS, "log.segment.delete.delay.ms": WINDOW_MS}
         if self.size == 1:
-            cluster = {"offsets.topic.replication.factor": 1, "share.coordinator.state.topic.replication.factor": 1,
-                       "share.coordinator.state.topic.min.isr": 1}
-        return {**cluster, "log.flush.interval.messages": 1} if self.name == "kafka-fsync" else cluster
+            settings |= {"offsets.topic.replication.factor": 1, "share.coordinator.state.topic.replication.factor": 1,
+                         "share.coordinator.state.topic.min.isr": 1}
+        if self.name in (FLUSHING, TIERED_FLUSHING):
+            settings["log.flush.interval.messages"] = 1
+        if self.is_tiered:
+            settings |= {"remote.log.storage.system.enable": "true",
+                         "remote.log.storage.manager.class.name": "org.apache.kafka.server.log.remote.storage.LocalTieredStorage",
+                         "remote.log.manager.task.interval.ms": 2_000, "remote.log.metadata.manager.listener.name": "PLAINTEXT",
+                         "rlmm.config.remote.log.metadata.topic.replication.factor": self.size,
+                         "rlmm.config.remote.log.metadata.topic.min.isr": min(2, self.size)}
+        return settings
 
     def properties(self, node):
         kafka, peer = f"PLAINTEXT://127.0.0.1:{self.ports[node]}", f"127.0.0.1:{self.peers[node]}"
@@ -118,14 +158,16 @@ class Cluster:
             settings |= {"process.roles": "broker,controller", "controller.quorum.voters": peers, "controller.listener.names": "CONTROLLER",
                          "listeners": f"{kafka},CONTROLLER://{peer}", "advertised.listeners": kafka,
                          "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT"}
+            settings |= {"rsm.config.dir": self.bucket} if self.is_tiered else {}
         return "".join(f"{key}={value}\n" for key, value in settings.items())
 
-    def kafka(self, main):
-        return [JDK / "bin/java", *HEAP.split(), "-XX:+UseG1GC", f"-Dlog4j2.configurationFile={HERE}/kafka/conf/log4j2.properties", "-cp", kafka_jars(), main]
+    def kafka(self, main, *options):
+        return [JDK / "bin/java", *HEAP.split(), *options, "-XX:+UseG1GC", f"-Dlog4j2.configurationFile={HERE}/kafka/conf/log4j2.properties", "-cp", kafka_jars(), main]
 
     def start(self):
         """Starts those that do not run, and returns when all name each other. Gives the seconds until the first answer."""
         began = time.monotonic()
+        options = f"{HEAP} {os.environ.get('VARVE_JVM_OPTS', '')}"
         for node, process in enumerate(self.processes):
             if process and process.poll() is None:
                 continue
@@ -136,14 +178,13 @@ class Cluster:
                 command = self.kafka("kafka.Kafka")
             with open(folder / "out.log", "a") as log:
                 self.processes[node] = subprocess.Popen([*command, folder / "server.properties"], stdout=log, stderr=log,
-                                                        env={**os.environ, "VARVE_JAVA_HOME": str(JDK), "VARVE_JVM_OPTS": HEAP})
+                                                        env={**os.environ, "VARVE_JAVA_HOME": str(JDK), "VARVE_JVM_OPTS": options})
         first = None
         for port in self.ports:
             while (known := brokers_known(port)) < self.size:
                 first = first or (time.monotonic() - began if known else None)
                 if time.monotonic() - began > 120 or any(p.poll() is not None for p in self.processes):
-                    logs = "".join((self.folder / str(n + 1) / "out.log").read_text()[-2000:] for n in range(self.size))
-                    raise SystemExit(f"{self.name} did not start:\n{logs}")
+                    raise SystemExit(f"{self.name} did not start:\n{self.logs()}")
                 time.sleep(0.005)
             first = first or time.monotonic() - began
         return first
@@ -204,12 +245,12 @@ def brokers_known(port):
 
 
 class Clients:
-    """One process with all clients: the class Load has the commands."""
+    """One process with all clients: the class Load has the commands. The manifest of Varve's jar names their libraries."""
 
     def __enter__(self):
         self.process = subprocess.Popen(
             [JDK / "bin/java", "-Xms1g", "-Xmx1g", "-XX:+UseParallelGC", *([f"-Dca={TLS}/ca.crt"] if TLS else []), f"-Dlogback.configurationFile={HERE}/kafka/conf/logback-quiet.xml",
-             "-cp", f"{ROOT}/cli/target/lib/*", HERE / "src/main/java/io/varve/bench/Load.java"],
+             "-cp", ROOT / "cli/target/varve.jar", HERE / "src/main/java/io/varve/bench/Load.java"],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         return self
 

@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What `bench/run` does to the brokers. Each load runs once for a cluster and returns its figures by name."""
+"""The loads of `bench/run` that have topics of their own. Each load runs once for a cluster and returns its figures by name."""
 import contextlib
 import json
 import os
+import shutil
 import signal
 import subprocess
 import tempfile
@@ -10,41 +11,17 @@ import time
 import urllib.request
 from collections.abc import Mapping
 
-from brokers import Clients, Cluster, on_processors
+from brokers import RETENTION_CHECK_MS, Clients, Cluster, on_processors
 
 RECORD = 1024
-GB = 1e9
 
 # Deleted topics leave the disks at once, as Kafka's do: a run writes more than there is room for.
-DELETING = {"archive.topic.undelete.ms": 0, "archive.delete.grace.ms": 1000, "log.retention.check.interval.ms": 5000}
-
-
-def written_bytes(folder):
-    """By the whole disk, from /proc/diskstats: a process's own counter is up to 200 times too high on kernels with large folios."""
-    device = os.stat(folder).st_dev
-    with open("/proc/diskstats") as disks:
-        for fields in map(str.split, disks):
-            if (int(fields[0]), int(fields[1])) == (os.major(device), os.minor(device)):
-                return int(fields[9]) * 512
-    return 0
-
-
-@contextlib.contextmanager
-def cost(cluster, records):
-    """Adds what a load of so many records costs: processor time of the brokers, and what the disk writes until it has everything."""
-    gigabytes = records * RECORD / GB
-    figures = {}
-    os.sync()
-    written, cpu_s = written_bytes(cluster.folder), cluster.cpu_s()
-    yield figures
-    figures["CPU s/GB"] = (cluster.cpu_s() - cpu_s) / gigabytes
-    os.sync()
-    figures["disk bytes/byte"] = (written_bytes(cluster.folder) - written) / GB / gigabytes
+DELETING = {"archive.topic.undelete.ms": 0, "archive.delete.grace.ms": 1000, "log.retention.check.interval.ms": RETENTION_CHECK_MS}
 
 
 @contextlib.contextmanager
 def topic(clients, cluster, partitions):
-    """Each load has a topic of its own, deleted afterwards, so that the disks stay small."""
+    """For loads that measure no cost: it is deleted afterwards."""
     at = {"to": cluster.bootstrap, "topic": f"load-{time.monotonic_ns()}"}
     clients.run("create", **at, partitions=partitions, replicas=cluster.size)
     yield at | {"partitions": partitions}
@@ -55,50 +32,30 @@ def mb_s(answer, records):
     return records * RECORD / 1e6 / answer["seconds"]
 
 
-FAST = {"bytes": RECORD, "linger": 5, "batch": 131072}
-
-
-def produce(clients, cluster, records, partitions=8, **load):
-    """As fast as the brokers take it, or at a rate."""
-    with topic(clients, cluster, partitions) as at, cost(cluster, records) as figures:
-        answer = clients.run("produce", **at, records=records, **(load or FAST))
-        figures |= {"MB/s": mb_s(answer, records), "p50 ms": answer["p50"], "p99 ms": answer["p99"], "p99.9 ms": answer["p999"]}
-    return figures
-
-
-def tail(clients, cluster, records):
-    """A consumer reads what a producer writes at the same time."""
-    with topic(clients, cluster, 8) as at, cost(cluster, records) as figures:
-        figures["MB/s"] = mb_s(clients.run("both", **at, records=records, **FAST), records)
-    return figures
-
-
-def read_again(clients, cluster, records):
-    with topic(clients, cluster, 8) as at:
-        clients.run("produce", **at, records=records, **FAST)
-        with cost(cluster, records) as figures:
-            figures["MB/s"] = mb_s(clients.run("consume", **at, records=records), records)
-    return figures
+# Only to fill topics, never in a measurement.
+FILLING = {"bytes": RECORD, "batch": 131072}
 
 
 def round_trip(clients, cluster, records):
     with topic(clients, cluster, 1) as at:
-        answer = clients.run("roundtrip", **at, records=records, bytes=100)
+        answer = clients.run("roundtrip", **at, records=records, bytes=100, linger=0)
     return {"p50 ms": answer["p50"], "p99 ms": answer["p99"]}
 
 
 def flushes_per_commit(clients, cluster):
-    """Calls of fsync and fdatasync on each broker, by strace, for each frame that it writes. None where strace may not look."""
+    """Calls of fsync and fdatasync on each broker, by strace, for each frame that it writes. No figure where strace may not look."""
+    if not shutil.which("strace"):
+        return {}
     with tempfile.NamedTemporaryFile("r") as counts, topic(clients, cluster, 8) as at:
         pids = [word for process in cluster.processes for word in ("-p", str(process.pid))]
         frames = cluster.metric("varve_shard_log_frames_total")
         tracer = subprocess.Popen(["strace", "-f", "-c", "-e", "trace=fsync,fdatasync", "-o", counts.name, *pids], stderr=subprocess.DEVNULL)
-        clients.run("produce", **at, records=6_000, bytes=RECORD, rate=2_000)
+        clients.run("produce", **at, records=6_000, bytes=RECORD, rate=2_000, linger=0, spread=8)
         tracer.send_signal(signal.SIGINT)
         tracer.wait()
         frames = cluster.metric("varve_shard_log_frames_total") - frames
         calls = [int(line.split()[3]) for line in counts if line.split()[-1:] in (["fsync"], ["fdatasync"])]
-        return sum(calls) / frames if calls and frames else None
+        return {"flushes per commit": sum(calls) / frames} if calls and frames else {}
 
 
 def a_thousand_partitions(clients, cluster):
@@ -129,7 +86,7 @@ def only_in_the_bucket(clients: Clients, cluster: Cluster, topics: Mapping[str, 
     for name, (partitions, records) in topics.items():
         at = {"to": cluster.bootstrap, "topic": name, "partitions": partitions}
         clients.run("create", **at, replicas=1)
-        clients.run("produce", **at, records=records, **FAST)
+        clients.run("produce", **at, records=records, **FILLING)
     storages = [f"http://127.0.0.1:{cluster.http[0]}/api/v1/topics/{name}/storage" for name in topics]
     deadline = time.monotonic() + 180
     while time.monotonic() < deadline:
@@ -166,8 +123,7 @@ def beside_cold_readers(clients, cluster):
 
 def failover(clients, cluster, how):
     with topic(clients, cluster, 1) as at:
-        pids = ",".join(str(process.pid) for process in cluster.processes)
-        stall_s = clients.run("failover", **at, pids=pids, signal=how)["stall_s"]
+        stall_s = clients.run("failover", **at, pids=cluster.pids(), signal=how)["stall_s"]
         cluster.start()
         # until it has caught up and may be the next leader
         time.sleep(8)

@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """The figures of a run as two SVG files."""
 import math
-import statistics
 from xml.sax.saxutils import escape
 
-COLOURS = {"varve": "#1f6feb", "kafka": "#8b949e", "kafka-fsync": "#d29922", "before": "#8b949e"}
+import report
+
+COLOURS = {"varve": "#1f6feb", "kafka": "#8b949e", "kafka-fsync": "#d29922", "kafka-tiered": "#8250df", "kafka-tiered-fsync": "#bf3989", "before": "#2da44e"}
 STYLE = "<style>text{font:13px sans-serif;fill:#57606a}.h{font-weight:bold}</style>"
 
 
@@ -17,10 +18,10 @@ def write(file, width, height, parts):
                     '<rect width="100%" height="100%" fill="#fff"/>' + "\n".join(parts) + "</svg>\n")
 
 
-def ratios(run):
-    """A bar for each ratio on a logarithmic scale, a line where its goal is."""
-    rows = [(f"{row.title}: {goal.figure} beside {goal.beside}", goal, statistics.median(goal.values(run.rounds[name])))
-            for name, row in run.measured() for goal in row.goals if goal.beside]
+def ratios(results):
+    """A bar for each ratio that has a goal, on a logarithmic scale, and a line where the goal is."""
+    rows = [(f"{line.row}: {line.goal.figure} beside {line.goal.beside}", line.goal, line.value)
+            for line in report.comparisons(results) if line.goal.beside and line.goal.limit and line.value > 0]
     left, width, step = 430, 400, 26
     low, high = -6, 3
 
@@ -41,27 +42,25 @@ def ratios(run):
     return 900, 60 + len(rows) * step, parts
 
 
-def warm_up(run):
+def warm_up(results):
     """MB/s by the records that the brokers have taken: one line a kind, solid for one broker, dashed for three."""
-    lines = {}
-    for size, records, figures in run.warm_up:
-        for kind, measured in figures.items():
-            lines.setdefault((kind, size), []).append((records / 1e6, measured["MB/s"]))
+    lines = {brokers: [(records / 1e6, mb_s) for records, mb_s in line] for brokers, line in results.warm_up.items() if line}
     most = max(x for line in lines.values() for x, _ in line)
     top = max(y for line in lines.values() for _, y in line) * 1.1
     parts = [text(10, 20, "MB/s by million records taken so far", kind="h"), '<path d="M50 40v300h600" fill="none" stroke="#57606a"/>',
              text(45, 50, f"{top:.0f}", "end"), text(45, 340, "0", "end"), text(650, 358, f"{most:g}", "end")]
-    for number, ((kind, size), line) in enumerate(lines.items()):
+    for number, (brokers, line) in enumerate(lines.items()):
+        kind, size = brokers.split(", ")
         points = " ".join(f"{50 + 600 * x / most:.1f},{340 - 300 * y / top:.1f}" for x, y in line)
-        pen = f'stroke="{COLOURS[kind]}" stroke-width="2"' + (' stroke-dasharray="6 4"' if size > 1 else "")
+        pen = f'stroke="{COLOURS[kind]}" stroke-width="2"' + (' stroke-dasharray="6 4"' if not size.startswith("1 ") else "")
         y = 60 + number * 22
         parts += [f'<polyline points="{points}" fill="none" {pen}/>', f'<path d="M670 {y - 4}h30" {pen}/>',
-                  text(708, y, f"{kind}, {size} broker{'s' if size > 1 else ''}")]
-    return 900, 370, parts
+                  text(708, y, brokers)]
+    return 960, 370, parts
 
 
-def draw(folder, run):
+def draw(folder, results):
     folder.mkdir(parents=True, exist_ok=True)
-    write(folder / "ratios.svg", *ratios(run))
-    if run.warm_up:
-        write(folder / "warm-up.svg", *warm_up(run))
+    write(folder / "ratios.svg", *ratios(results))
+    if any(results.warm_up.values()):
+        write(folder / "warm-up.svg", *warm_up(results))

@@ -17,10 +17,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
@@ -43,13 +43,17 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 /// measured, and is equally fast for all brokers.
 ///
 /// ```
-/// create    to=BOOTSTRAP topic= partitions= replicas=
+/// create    to=BOOTSTRAP topic= partitions= replicas= [configs=key:value,key:value]
 /// delete    to= topic=
-/// produce   to= topic= partitions= records= bytes= [rate= a second] [linger=ms] [batch=bytes]
+/// produce   to= topic= records= bytes= [rate= a second] [linger=ms] [batch=bytes]
+///           [partition=] or [spread=partitions]      otherwise the producer chooses
+///           [seconds= [step=records]]                may end early: see TimeLimit
+/// trickle   to= topic= rate= bytes= seconds=         with a group's consumer; three answers
+/// tiered    to= topic= partitions=                   how far Kafka has copied its segments
 /// consume   to= topic= partitions= records=          from the first record on
 /// readers   to= topic= clients= seconds=             many, of the first records, which must be 1 KB each
 /// slow      to= topic= clients= records= seconds=    consumers of 200 KB a second, spread over partition 0
-/// both      as produce, with a consumer at the end of the topic
+/// both      as produce, with partitions=, and a consumer at the end of the topic
 /// roundtrip to= topic= records= bytes=               the next one is sent when the last was read
 /// failover  to= topic= pids=1,2,3 signal=KILL|TERM   for the leader of partition 0
 /// cold      bucket=URL topic= parallel=              without a broker
@@ -62,6 +66,9 @@ public final class Load {
     private static final byte[][] VALUES = new byte[1000][];
 
     private final Map<String, String> arguments;
+
+    /// How many records a producer has sent, once it has ended.
+    private final AtomicInteger produced = new AtomicInteger(Integer.MAX_VALUE);
 
     private Load(Map<String, String> arguments) {
         this.arguments = arguments;
@@ -86,6 +93,11 @@ public final class Load {
             case "create" -> create();
             case "delete" -> delete();
             case "produce" -> produce();
+            case "trickle" ->
+                    new Trickle(client(Map.of()), text("topic"), values(number("bytes")))
+                            .run(number("rate"), number("seconds"), System.out::println);
+            case "tiered" ->
+                    TieredOffsets.of(client(Map.of()), text("topic"), number("partitions"));
             case "consume" -> consume();
             case "readers" -> readers();
             case "slow" -> slow();
@@ -137,8 +149,15 @@ public final class Load {
     private String create() throws Exception {
         NewTopic topic =
                 new NewTopic(text("topic"), number("partitions"), (short) number("replicas"));
+        Map<String, String> configs = new HashMap<>();
+        if (arguments.containsKey("configs")) {
+            for (String config : text("configs").split(",", -1)) {
+                String[] pair = config.split(":", 2);
+                configs.put(pair[0], pair[1]);
+            }
+        }
         try (Admin admin = Admin.create(client(Map.of()))) {
-            admin.createTopics(List.of(topic)).all().get();
+            admin.createTopics(List.of(topic.configs(configs))).all().get();
         }
         // Kafka may take the second batch of a new partition before the first, which it then
         // refuses until the producer gives up. So each partition gets one record before all else.
@@ -159,29 +178,32 @@ public final class Load {
 
     /// Latencies count from when a record was due, not from when there was time to send it.
     private String produce() {
-        int records = number("records");
-        int partitions = number("partitions");
+        String topic = text("topic");
         double pauseNs = 1e9 / number("rate", Integer.MAX_VALUE);
         boolean paced = arguments.containsKey("rate");
+        int spread = number("spread", 0);
+        Integer only =
+                arguments.containsKey("partition") ? Integer.valueOf(number("partition")) : null;
+        TimeLimit limit = new TimeLimit(number("seconds", Integer.MAX_VALUE), number("step", 1));
         byte[][] values = values(number("bytes"));
-        long[] latencies = new long[records];
+        long[] latencies = new long[number("records")];
         AtomicInteger failed = new AtomicInteger();
-        long startNs;
         try (KafkaProducer<byte[], byte[]> producer = producer()) {
-            producer.partitionsFor(text("topic"));
-            startNs = System.nanoTime();
-            for (int i = 0; i < records; i++) {
-                int record = i;
-                long dueNs = paced ? startNs + (long) (i * pauseNs) : System.nanoTime();
-                for (long now = System.nanoTime(); now < dueNs; now = System.nanoTime()) {
-                    LockSupport.parkNanos(dueNs - now);
+            producer.partitionsFor(topic);
+            long startNs = System.nanoTime();
+            int sent = 0;
+            for (; sent < latencies.length; sent++) {
+                int record = sent;
+                long dueNs = paced ? startNs + (long) (record * pauseNs) : System.nanoTime();
+                if (limit.isReached(sent, dueNs - startNs)) {
+                    break;
                 }
-                // Without a rate the producer chooses, and fills its batches.
-                Integer partition = paced ? Integer.valueOf(i % partitions) : null;
+                Trickle.waitUntil(dueNs);
+                Integer partition = spread > 0 ? Integer.valueOf(record % spread) : only;
                 var _ =
                         producer.send(
                                 new ProducerRecord<>(
-                                        text("topic"), partition, null, values[i % values.length]),
+                                        topic, partition, null, values[record % values.length]),
                                 (metadata, error) -> {
                                     latencies[record] = System.nanoTime() - dueNs;
                                     if (error != null) {
@@ -190,18 +212,20 @@ public final class Load {
                                 });
             }
             producer.flush();
+            produced.set(sent);
+            return figures(
+                    System.nanoTime() - startNs, Arrays.copyOf(latencies, sent), failed.get());
         }
-        return figures(System.nanoTime() - startNs, latencies, failed.get());
     }
 
     private String both() throws Exception {
         try (KafkaConsumer<byte[], byte[]> consumer = consumer()) {
             consumer.seekToEnd(consumer.assignment());
             consumer.assignment().forEach(consumer::position);
-            CompletableFuture<String> produced = new CompletableFuture<>();
-            Thread.ofPlatform().start(() -> produced.complete(produce()));
+            FutureTask<String> producing = new FutureTask<>(this::produce);
+            Thread.ofPlatform().start(producing);
             String read = read(consumer);
-            produced.get();
+            producing.get();
             return read;
         }
     }
@@ -305,14 +329,18 @@ public final class Load {
         int records = number("records");
         int read = consumer.poll(Duration.ofSeconds(60)).count();
         long startNs = System.nanoTime();
-        while (read < records) {
-            int came = consumer.poll(Duration.ofSeconds(60)).count();
-            if (came == 0) {
+        long lastNs = startNs;
+        while (read < Math.min(records, produced.get())) {
+            int came = consumer.poll(Duration.ofMillis(100)).count();
+            if (came > 0) {
+                read += came;
+                lastNs = System.nanoTime();
+            } else if (System.nanoTime() - lastNs > 60e9) {
                 return "failed=" + (records - read);
             }
-            read += came;
         }
-        return figures(System.nanoTime() - startNs, new long[1], 0);
+        return String.format(
+                Locale.ROOT, "seconds=%.4f records=%d", (lastNs - startNs) / 1e9, read);
     }
 
     private String roundTrip() {
@@ -343,8 +371,9 @@ public final class Load {
         Arrays.sort(latencies);
         return String.format(
                 Locale.ROOT,
-                "seconds=%.4f p50=%.3f p99=%.3f p999=%.3f failed=%d",
+                "seconds=%.4f records=%d p50=%.3f p99=%.3f p999=%.3f failed=%d",
                 elapsedNs / 1e9,
+                latencies.length,
                 latencies[latencies.length / 2] / 1e6,
                 latencies[(int) (latencies.length * 0.99)] / 1e6,
                 latencies[(int) (latencies.length * 0.999)] / 1e6,
@@ -364,15 +393,16 @@ public final class Load {
         return settings;
     }
 
+    /// Has Kafka's defaults, unless the command says otherwise.
     private KafkaProducer<byte[], byte[]> producer() {
-        return new KafkaProducer<>(
-                client(
-                        Map.of(
-                                "acks", "all",
-                                "linger.ms", number("linger", 0),
-                                "batch.size", number("batch", 16384))),
-                new ByteArraySerializer(),
-                new ByteArraySerializer());
+        Map<String, Object> settings = client(Map.of());
+        if (arguments.containsKey("linger")) {
+            settings.put("linger.ms", number("linger"));
+        }
+        if (arguments.containsKey("batch")) {
+            settings.put("batch.size", number("batch"));
+        }
+        return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
     }
 
     private KafkaConsumer<byte[], byte[]> consumer() {
