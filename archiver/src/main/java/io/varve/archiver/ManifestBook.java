@@ -61,6 +61,7 @@ final class ManifestBook {
 
     private final ArchiveContext context;
     private final ManifestRank rank;
+    private final ShardShadow shadow;
     private final StoreClock storeClock;
     private final SegmentedRanges segmented;
     private final Set<PartitionId> claimed = ConcurrentHashMap.newKeySet();
@@ -114,8 +115,10 @@ final class ManifestBook {
     /// @param atMs by our clock
     private record Tried(ManifestChange change, long atMs) {}
 
-    ManifestBook(ArchiveContext context, ShardSource source, StoreClock storeClock) {
+    ManifestBook(
+            ArchiveContext context, ShardSource source, ShardShadow shadow, StoreClock storeClock) {
         this.context = context;
+        this.shadow = shadow;
         this.storeClock = storeClock;
         this.segmented = new SegmentedRanges(source.shard().generation());
         this.rank =
@@ -217,6 +220,10 @@ final class ManifestBook {
                                                 ref,
                                                 hot.logStart(),
                                                 hot.archivedEnd(),
+                                                shadow.journaledEnd(hot.id()).orElse(0),
+                                                shadow.fork(hot.id())
+                                                        .map(ledger -> ledger.snapshot().epochs())
+                                                        .orElse(List.of()),
                                                 false),
                                         context.random())
                                 .orElseThrow(() ->

@@ -237,7 +237,7 @@ final class ShardJobs {
             topics.onRestored(shadow);
         }
         Retirement retirement = new Retirement(context, source.shard(), policies);
-        ManifestBook book = new ManifestBook(retirement.hidden(), source, storeClock);
+        ManifestBook book = new ManifestBook(retirement.hidden(), source, shadow, storeClock);
         Checkpointer checkpointer =
                 new Checkpointer(
                         retirement.hidden(),

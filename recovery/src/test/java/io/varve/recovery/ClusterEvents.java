@@ -4,13 +4,22 @@ package io.varve.recovery;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.ShardId;
 import io.varve.manifest.checkpoint.ShardCheckpoint;
+import io.varve.manifest.key.BucketKeys;
+import io.varve.manifest.key.ObjectName;
 import io.varve.manifest.metadata.ShardRow;
 import io.varve.manifest.metadata.ShardTable;
 import io.varve.manifest.metadata.Tick;
 import io.varve.manifest.metadata.WindowRow;
 import io.varve.manifest.pack.ControlFact;
+import io.varve.manifest.pack.PackReader;
+import io.varve.manifest.pack.PackedIndex;
 import io.varve.manifest.state.PartitionLedger;
 import io.varve.manifest.state.PartitionState;
+import io.varve.manifest.thinned.KeptIndexes;
+import io.varve.manifest.whole.WholeObjects;
+import io.varve.objectstore.ObjectInfo;
+import io.varve.objectstore.ParallelReads;
+import io.varve.objectstore.PutMode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -111,6 +120,21 @@ final class ClusterEvents {
         from.closed.add(ShardCheckpoint.ClosedPartition.moved(id, ledger.topicName()));
         from.index++;
         bucket.journal(from.id.shard());
+    }
+
+    /// Deletes all journals of a shard and keeps their indexes, as the thinner does.
+    static void thin(BucketBuilder bucket, int number) throws IOException {
+        BucketBuilder.Shard shard = bucket.shard(number);
+        List<String> keys =
+                WholeObjects.list(bucket.store, BucketKeys.journalPrefix(shard.id)).stream()
+                        .map(ObjectInfo::key)
+                        .toList();
+        List<PackedIndex> indexes =
+                ParallelReads.map(keys, key -> PackedIndex.of(PackReader.open(bucket.store, key)));
+        var name = new ObjectName.Thinned(shard.id, 0, shard.journaledIndex, 1, null);
+        bucket.store.put(name.key(), KeptIndexes.body(name, indexes), PutMode.IF_ABSENT);
+        doomJournals(bucket, number);
+        bucket.store.delete(keys);
     }
 
     /// As a checkpoint does when segments hold all that a shard's journals have.

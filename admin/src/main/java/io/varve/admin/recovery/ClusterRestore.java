@@ -102,7 +102,13 @@ public final class ClusterRestore {
         try {
             Repairs.run(
                             store,
-                            new Repairs.Request(AuditLevel.NAMES, true, manifests, writer),
+                            new Repairs.Request(
+                                    lost.stream().anyMatch(name -> onlyJournalsName(plan, name))
+                                            ? AuditLevel.INDEXES
+                                            : AuditLevel.NAMES,
+                                    true,
+                                    manifests,
+                                    writer),
                             new CheckProgress(),
                             clock)
                     .repairs()
@@ -115,6 +121,15 @@ public final class ClusterRestore {
         } catch (IOException e) {
             throw new RecoveryException("cannot write a temporary file: " + e.getMessage());
         }
+    }
+
+    /// An audit learns of such a segment from the journals' indexes.
+    private static boolean onlyJournalsName(RecoveryPlan plan, ObjectName name) {
+        return name instanceof ObjectName.Segment segment
+                && segment.isDirect()
+                && plan.partition(segment.partition())
+                        .filter(partition -> partition.archivedEnd() < segment.endOffset())
+                        .isPresent();
     }
 
     /// Names this process in the claim and the cut.

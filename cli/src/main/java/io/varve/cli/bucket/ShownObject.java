@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.cli.bucket;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.varve.admin.CommandFailure;
 import io.varve.cli.shell.Output;
 import io.varve.manifest.CorruptObjectException;
@@ -14,6 +15,7 @@ import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.key.ObjectName;
 import io.varve.manifest.pack.PackIndex;
 import io.varve.manifest.pack.PackReader;
+import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.partition.ManifestStore;
 import io.varve.manifest.partition.PageCodec;
 import io.varve.manifest.state.PartitionState.ManifestRef;
@@ -25,6 +27,7 @@ import io.varve.manifest.whole.WholeObjects;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 
 /// One object as text, read by the reader of its kind: what is damaged, too new or another object
@@ -51,8 +54,17 @@ final class ShownObject {
     }
 
     private static String pack(ObjectStore store, String key) throws ObjectStoreException {
-        return Output.toJson(PackReader.open(store, key));
+        PackIndex index = PackReader.open(store, key);
+        List<String> direct =
+                index.sections().stream()
+                        .filter(PackSection::isDirect)
+                        .map(section -> section.objectKey(key))
+                        .toList();
+        return Output.toJson(direct.isEmpty() ? index : new ShownJournal(index, direct));
     }
+
+    /// @param directSegments keys of the objects that hold the bytes of its direct sections
+    record ShownJournal(@JsonUnwrapped PackIndex index, List<String> directSegments) {}
 
     private static String thinned(ObjectStore store, ObjectName.Thinned name)
             throws ObjectStoreException {

@@ -4,15 +4,30 @@ package io.varve.cli.bucket;
 import static io.varve.cli.shell.JsonShape.assertJsonShape;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.cli.Run;
+import io.varve.manifest.PartitionId;
+import io.varve.manifest.ShardId;
 import io.varve.manifest.generation.ClusterFiles;
 import io.varve.manifest.generation.ClusterIdentity;
+import io.varve.manifest.key.BucketKeys;
+import io.varve.manifest.pack.PackFacts;
+import io.varve.manifest.pack.PackKind;
+import io.varve.manifest.pack.PackWriter;
+import io.varve.manifest.pack.SectionBuilder;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.ObjectStores;
+import io.varve.objectstore.PutMode;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +63,46 @@ class BucketCommandsTest {
         assertThat(run.exitCode()).isZero();
         assertThat(run.out()).contains(CLUSTER);
         assertJsonShape("bucket-show", run.out());
+    }
+
+    @Test
+    void showsWhichSegmentAJournalNames() throws IOException {
+        ShardId shard = new ShardId(1, 1, 0);
+        String key = BucketKeys.journal(shard, 0);
+        String segment;
+        try (ObjectStore store = ObjectStores.open(bucket);
+                PackWriter writer = PackWriter.inMemory()) {
+            SectionBuilder section =
+                    writer.section(new PartitionId(new Uuid(1, 2), 0), "orders", 0, List.of());
+            section.append(
+                    MemoryRecords.withRecords(
+                                    0, Compression.NONE, 0, new SimpleRecord(1, new byte[1]))
+                            .buffer());
+            segment =
+                    writer.detach(section, PackFacts.segment(CLUSTER, shard, "test", 1), 77).key();
+            store.put(
+                    key,
+                    writer.finish(
+                                    new PackFacts(
+                                            PackKind.JOURNAL,
+                                            CLUSTER,
+                                            shard,
+                                            0,
+                                            1,
+                                            1,
+                                            1,
+                                            0,
+                                            "test",
+                                            1))
+                            .body(),
+                    PutMode.IF_ABSENT);
+        }
+
+        Run run = Run.of("bucket", "show", key, "--bucket", bucket, "-o", "json");
+
+        JsonNode shown = new ObjectMapper().readTree(run.out());
+        assertThat(shown.at("/sections/0/direct").asBoolean()).isTrue();
+        assertThat(shown.at("/directSegments/0").asText()).isEqualTo(segment);
     }
 
     @Test

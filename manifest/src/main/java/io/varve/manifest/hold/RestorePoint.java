@@ -36,7 +36,8 @@ public record RestorePoint(
     /// @param endIndex its state is that after every entry below
     /// @param checkpointIndex the checkpoint to start from; 0 also for a shard that began empty and
     ///   has none
-    /// @param journals keys of the journals that are needed behind it and above archived ends
+    /// @param journals keys of the journals that are needed behind it and above archived ends, and
+    ///   of the direct segments that they name above those ends
     public record ShardPoint(
             ShardId shard, long endIndex, long checkpointIndex, List<String> journals) {
         public ShardPoint {

@@ -175,6 +175,18 @@ public record PackSection(
         return direct != null;
     }
 
+    /// Whether its last record has the leader epoch that a partition has at that offset. Then all
+    /// its records are the partition's.
+    ///
+    /// @param history the partition's epochs, ascending
+    public boolean endsIn(List<EpochStart> history) {
+        int epoch = -1;
+        for (EpochStart start : history) {
+            epoch = start.startOffset() < endOffset ? start.epoch() : epoch;
+        }
+        return !epochs.isEmpty() && epochs.getLast().epoch() == epoch;
+    }
+
     /// The key of the object that holds the bytes.
     ///
     /// @param packKey of the pack whose index has this section

@@ -34,8 +34,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A segment object holds committed records only, so any objects of the same generation that cover
 /// the offsets give the right ones; of several, the newest count, because compaction and merging
-/// make those. What was doomed since the older version is not known: it becomes an orphan. Owner:
-/// the caller's thread.
+/// make those. Only a direct segment may hold records that the rebuild of a shard has dropped, so
+/// it counts only if its leader epoch is the partition's. What was doomed since the older version
+/// is not known: it becomes an orphan. Owner: the caller's thread.
 public final class ManifestRebuild {
     private static final int WINDOW = 256;
 
@@ -44,6 +45,7 @@ public final class ManifestRebuild {
     /// @param ref the version that is gone, or the next one when a page of the newest is gone
     /// @param logStart, archivedEnd as the partition's shard knows them: the version must hold at
     ///   least that
+    /// @param journaledEnd, epochs as the journals tell them
     /// @param acceptLoss call offsets lost that no segment holds, instead of giving up
     public record Wanted(
             String topicName,
@@ -51,6 +53,8 @@ public final class ManifestRebuild {
             ManifestRef ref,
             long logStart,
             long archivedEnd,
+            long journaledEnd,
+            List<EpochStart> epochs,
             boolean acceptLoss) {}
 
     /// A row, and what tells which one counts where several cover the same offsets.
@@ -236,7 +240,10 @@ public final class ManifestRebuild {
             PackIndex index = PackReader.open(store, name.key());
             PackSection section = index.sectionIn(name.key(), wanted.id());
             if (section.baseOffset() != name.baseOffset()
-                    || section.endOffset() != name.endOffset()) {
+                    || section.endOffset() != name.endOffset()
+                    || (name.isDirect()
+                            && (name.endOffset() > wanted.journaledEnd()
+                                    || !section.endsIn(wanted.epochs())))) {
                 return Optional.empty();
             }
             boolean compacted = section.recordCount() < section.endOffset() - section.baseOffset();

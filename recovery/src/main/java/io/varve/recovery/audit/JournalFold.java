@@ -8,15 +8,19 @@ import io.varve.manifest.checkpoint.ShardCheckpoint;
 import io.varve.manifest.history.Break;
 import io.varve.manifest.history.ShardWalk;
 import io.varve.manifest.key.BucketKeys;
+import io.varve.manifest.pack.DirectSegment;
 import io.varve.manifest.pack.PackFacts;
 import io.varve.manifest.pack.PackIndex;
 import io.varve.manifest.pack.PackKind;
 import io.varve.manifest.pack.PackSection;
+import io.varve.manifest.partition.SegmentEntry;
 import io.varve.objectstore.ObjectInfo;
 import io.varve.recovery.Finding.Kind;
 import io.varve.recovery.Finding.Severity;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -31,6 +35,7 @@ final class JournalFold {
     private final AuditPass pass;
     private final ShardId shard;
     private final Map<PartitionId, Ranges> journaled = new HashMap<>();
+    private final Map<PartitionId, List<SegmentEntry>> direct = new HashMap<>();
     private final Set<PartitionId> ofCheckpoint = new HashSet<>();
     private final AtomicReference<@Nullable String> suspect = new AtomicReference<>();
     private ShardWalk walk = new ShardWalk();
@@ -68,6 +73,11 @@ final class JournalFold {
         journaled
                 .computeIfAbsent(section.partition(), id -> new Ranges())
                 .add(section.baseOffset(), section.endOffset());
+        DirectSegment named = section.direct();
+        if (named != null) {
+            direct.computeIfAbsent(section.partition(), _ -> new ArrayList<>())
+                    .add(SegmentEntry.of(section, named));
+        }
     }
 
     /// Something is missing or damaged: what is known here may not be all.
@@ -205,6 +215,10 @@ final class JournalFold {
 
     @Nullable String suspect() {
         return suspect.get();
+    }
+
+    Map<PartitionId, List<SegmentEntry>> direct() {
+        return direct;
     }
 
     Set<PartitionId> closed() {

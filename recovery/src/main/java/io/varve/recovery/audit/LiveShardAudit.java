@@ -80,6 +80,7 @@ final class LiveShardAudit {
                 fold.endIndex(),
                 suspect == null ? fold.suspect() : suspect,
                 fold.partitions(),
+                fold.direct(),
                 fold.closed(),
                 doomed,
                 listing.journals().stream()

@@ -113,7 +113,7 @@ final class PackAudit {
             }
             readHead(key, index, needed);
             for (PackSection section : index.sections()) {
-                if (section.hasRecords() && wanted.test(section)) {
+                if (isInside(section) && wanted.test(section)) {
                     walk(
                             key,
                             section,
@@ -129,6 +129,11 @@ final class PackAudit {
         } finally {
             release.run();
         }
+    }
+
+    /// A direct segment is looked at with its partition, which knows whether it is still needed.
+    private static boolean isInside(PackSection section) {
+        return section.hasRecords() && !section.isDirect();
     }
 
     /// In one request: a journal has a section for every partition that was written.
@@ -148,7 +153,7 @@ final class PackAudit {
         }
         checkHead(object.slice(0, MAGIC.length), key, index, needed);
         for (PackSection section : index.sections()) {
-            if (section.hasRecords()) {
+            if (isInside(section)) {
                 walk(key, section, needed, SectionWalk.in(object, key, section, compacted));
             }
         }

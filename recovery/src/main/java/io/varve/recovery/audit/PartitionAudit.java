@@ -6,8 +6,10 @@ import io.varve.manifest.checkpoint.DoomedObject;
 import io.varve.manifest.hold.TopicHold;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.key.ObjectName;
+import io.varve.manifest.pack.PackIndex;
 import io.varve.manifest.partition.ManifestStore;
 import io.varve.manifest.partition.PartitionManifest;
+import io.varve.manifest.partition.SegmentEntry;
 import io.varve.manifest.state.PartitionState.ManifestRef;
 import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStoreException;
@@ -17,10 +19,12 @@ import io.varve.recovery.audit.PartitionListing.ListedSegment;
 import io.varve.recovery.audit.PartitionListing.Version;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Looks at one partition: its manifest, what that names, what is there besides, and whether
 /// segments and journals together leave no offset out. One instance per partition and look. Owner:
@@ -56,6 +60,14 @@ final class PartitionAudit {
         for (Kept.NamedBy named : bucket.kept().of(id)) {
             keep(join, named);
         }
+        long archivedEnd =
+                Math.max(
+                        known.map(ShardState.Known::logStart).orElse(0L),
+                        manifest.map(PartitionManifest::archivedEnd).orElse(0L));
+        if (!manifests.namesUnknown() && (known.isPresent() || manifest.isPresent())) {
+            direct(join, manifest, archivedEnd);
+        }
+        readKeptDirect(join);
         manifest.ifPresent(this::overdue);
         if (known.isEmpty()) {
             return;
@@ -70,6 +82,56 @@ final class PartitionAudit {
             new RetentionCheck(pass, bucket.lives(), known.get(), listing)
                     .look(manifest.get(), join.first());
         }
+    }
+
+    /// The direct segments that the manifest has not adopted yet.
+    private void direct(SegmentJoin join, Optional<PartitionManifest> manifest, long archivedEnd)
+            throws ObjectStoreException {
+        List<SegmentEntry> needed =
+                bucket.shards().direct(id).stream()
+                        .filter(entry -> entry.endOffset() > archivedEnd)
+                        .toList();
+        join.serveDirect(needed);
+        Set<String> doomed = doomedBy(manifest);
+        for (SegmentEntry entry : needed) {
+            String key = entry.key(topicName, id);
+            if (doomed.contains(key)) {
+                pass.add(
+                        AuditFinding.of(
+                                        Kind.NAMED_BUT_DOOMED,
+                                        Severity.CORRUPT,
+                                        key,
+                                        "a journal needs a segment that the manifest dooms")
+                                .about(topicName, id)
+                                .offsets(entry.baseOffset(), entry.endOffset()));
+            }
+        }
+    }
+
+    /// Direct segments that only a restore point or a hold still names.
+    private void readKeptDirect(SegmentJoin join) throws ObjectStoreException {
+        PackAudit packs = new PackAudit(pass);
+        for (ListedSegment segment : join.unnamedSegments()) {
+            if (!segment.isDirect()) {
+                continue;
+            }
+            String key = segment.key(topicName, id);
+            if (pass.readsWhole(key) && bucket.kept().markers().containsKey(key)) {
+                switch (packs.open(key, segment.bytes(), OptionalLong.empty())) {
+                    case Reading.Whole<PackIndex>(PackIndex index) ->
+                            packs.readSegment(key, index, false);
+                    case Reading.Bad<PackIndex> bad ->
+                            pass.add(bad.finding(key, true).about(topicName, id));
+                }
+            }
+        }
+    }
+
+    private static Set<String> doomedBy(Optional<PartitionManifest> manifest) {
+        return manifest.stream()
+                .flatMap(newest -> newest.doomed().stream())
+                .map(DoomedObject::key)
+                .collect(Collectors.toSet());
     }
 
     /// A deleted topic: until its time has come it is as whole as before, then it goes piece by
@@ -171,11 +233,12 @@ final class PartitionAudit {
     }
 
     private void orphans(SegmentJoin join, Optional<PartitionManifest> manifest) {
-        Set<String> doomed = new HashSet<>();
-        manifest.ifPresent(
-                newest -> newest.doomed().stream().map(DoomedObject::key).forEach(doomed::add));
+        Set<String> doomed = doomedBy(manifest);
+        long archivedEnd = manifest.map(PartitionManifest::archivedEnd).orElse(0L);
         for (ListedSegment segment : join.unnamedSegments()) {
-            if (!doomed.contains(segment.key(topicName, id))) {
+            // A direct segment may wait for its journal, or for a manifest that reaches it.
+            boolean waits = segment.isDirect() && segment.end() > archivedEnd;
+            if (!waits && !doomed.contains(segment.key(topicName, id))) {
                 orphan(segment, "no manifest names it");
             }
         }

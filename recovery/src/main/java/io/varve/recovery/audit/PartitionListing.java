@@ -4,6 +4,7 @@ package io.varve.recovery.audit;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.key.ObjectName;
+import io.varve.manifest.pack.DirectSegment;
 import io.varve.manifest.partition.SegmentEntry;
 import io.varve.objectstore.ObjectInfo;
 import java.util.ArrayList;
@@ -42,6 +43,10 @@ final class PartitionListing {
                     && generation == entry.generation()
                     && madeFor == entry.madeForVersion()
                     && random == entry.random();
+        }
+
+        boolean isDirect() {
+            return madeFor == DirectSegment.MADE_FOR_VERSION;
         }
 
         String key(String topicName, PartitionId id) {

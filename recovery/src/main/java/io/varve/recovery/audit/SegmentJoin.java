@@ -49,6 +49,7 @@ final class SegmentJoin {
     private Optional<SegmentEntry> first = Optional.empty();
     private int lastEpoch = -1;
     private Map<String, ObjectInfo> borrowed = Map.of();
+    private String namedBy = "the manifest";
 
     SegmentJoin(AuditPass pass, Lives lives, PartitionListing listing) {
         this.pass = pass;
@@ -73,6 +74,13 @@ final class SegmentJoin {
                     claimedPages.add(gone.page().key(listing.topicName(), listing.id()));
                     unknown.add(gone.page().baseOffset(), gone.page().endOffset());
                 });
+    }
+
+    /// Direct segments that only journals name. It comes after all that manifests name.
+    void serveDirect(List<SegmentEntry> entries) throws ObjectStoreException {
+        namedBy = "a journal";
+        var _ = ParallelReads.map(Audit.REQUESTS_AT_ONCE, entries, this::look);
+        entries.forEach(this::claim);
     }
 
     /// What a restore point or a hold keeps with a manifest version.
@@ -190,7 +198,7 @@ final class SegmentJoin {
                                     Kind.MISSING_OBJECT,
                                     Severity.LOST,
                                     key,
-                                    "segment that the manifest names is missing")));
+                                    "segment that " + namedBy + " names is missing")));
             return List.of();
         }
         long bytes = stored.get().bytes();
@@ -240,12 +248,14 @@ final class SegmentJoin {
         }
     }
 
-    private static AuditFinding differs(String key, long bytes, SegmentEntry entry) {
+    private AuditFinding differs(String key, long bytes, SegmentEntry entry) {
         return AuditFinding.of(
                         Kind.SIZE_MISMATCH,
                         Severity.CORRUPT,
                         key,
-                        "segment has another size than the manifest says: key="
+                        "segment has another size than "
+                                + namedBy
+                                + " says: key="
                                 + key
                                 + ", bytes="
                                 + bytes

@@ -4,6 +4,7 @@ package io.varve.recovery.audit;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.ShardId;
 import io.varve.manifest.checkpoint.DoomedObject;
+import io.varve.manifest.partition.SegmentEntry;
 import io.varve.manifest.state.PartitionState.ManifestRef;
 import io.varve.objectstore.ObjectInfo;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param endIndex end of the last journal that was folded, or of the checkpoint
 /// @param suspect key of an object that is missing or damaged, so that this is not all; null when
 ///   it is
+/// @param direct the direct segments that journals name, of closed partitions too
 /// @param closed partitions that left for good
 /// @param doomed by the checkpoint, by key
 /// @param doomedJournals of those, what is still there
@@ -25,6 +27,7 @@ record ShardState(
         long endIndex,
         @Nullable String suspect,
         Map<PartitionId, Known> partitions,
+        Map<PartitionId, List<SegmentEntry>> direct,
         Set<PartitionId> closed,
         Map<String, DoomedObject> doomed,
         List<ObjectInfo> doomedJournals) {

@@ -2,6 +2,7 @@
 package io.varve.recovery.audit;
 
 import io.varve.manifest.PartitionId;
+import io.varve.manifest.partition.SegmentEntry;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -39,6 +40,14 @@ final class ShardsState {
 
     Optional<ShardState.Known> known(PartitionId id) {
         return owner(id).map(shard -> shard.partitions().get(id));
+    }
+
+    /// The direct segments that journals name, in order. Those of a deleted partition stay until it
+    /// cannot be undeleted.
+    List<SegmentEntry> direct(PartitionId id) {
+        return owner(id).map(List::of).orElse(shards).stream()
+                .flatMap(shard -> shard.direct().getOrDefault(id, List.of()).stream())
+                .toList();
     }
 
     /// Whether a partition left for good.

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param key the journal's whole key
 /// @param fetched the section's bytes, unchecked, if they came with the index
-/// @param thinned null when the journal is there; otherwise only [#batches] and [#holders] lead to
-///   the records
+/// @param thinned null when the object that held the records is there; otherwise only [#batches]
+///   and [#holders] lead to them
 public record JournalPart(
         String key,
         PackSection section,
@@ -25,6 +25,21 @@ public record JournalPart(
         @Nullable Whereabouts thinned) {
     public JournalPart(String key, PackSection section) {
         this(key, section, null, null);
+    }
+
+    /// A section of a journal of which only the index is left.
+    public static JournalPart ofThinned(String key, PackSection section) {
+        return new JournalPart(key, section, null, section.isDirect() ? null : Whereabouts.UNKNOWN);
+    }
+
+    /// Whether the records are read from the direct segment that the journal names.
+    public boolean isDirect() {
+        return section.isDirect() && thinned == null;
+    }
+
+    /// The key of the journal, or of the direct segment that it names.
+    public String objectKey() {
+        return section.objectKey(key);
     }
 
     /// Its batches, checked. Of a thinned journal, those before the plan's archived end may be left

@@ -68,13 +68,18 @@ public final class PartitionContent {
         endOffset = Math.min(untilOffset, plan.endOffset());
         readArchived(fromOffset, sink);
         for (JournalPart part : plan.journalParts()) {
-            if (wants(part) && part.thinned() != null) {
-                take(part, part.batches(store), sink);
-            } else if (wants(part)) {
-                pass(SectionReader.of(store, part.key(), part.section(), rest()), sink);
-            }
+            read(part, sink);
         }
         checkEnd();
+    }
+
+    /// The next part behind what was read.
+    void read(JournalPart part, BatchSink sink) throws ObjectStoreException {
+        if (wants(part) && part.thinned() != null) {
+            take(part, part.batches(store), sink);
+        } else if (wants(part)) {
+            pass(SectionReader.of(store, part.key(), part.section(), rest()), sink);
+        }
     }
 
     /// The first part of [#read]: what segment objects hold.

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// One partition as a restore would open it. Immutable.
 ///
@@ -71,6 +72,21 @@ public record PartitionPlan(
         return origin == Origin.DELETED
                 ? new PartitionPlan(state, Origin.REBUILT, manifest, journalParts, leftOut)
                 : this;
+    }
+
+    /// The same without the journal parts whose records are in these objects: their offsets are
+    /// [#lost].
+    public PartitionPlan without(Set<String> objectKeys) {
+        return objectKeys.isEmpty()
+                ? this
+                : new PartitionPlan(
+                        state,
+                        origin,
+                        manifest,
+                        journalParts.stream()
+                                .filter(part -> !objectKeys.contains(part.objectKey()))
+                                .toList(),
+                        leftOut);
     }
 
     /// Offsets that nothing holds any more.
@@ -167,7 +183,7 @@ public record PartitionPlan(
         return manifest.map(PartitionManifest::bytes).orElse(0L);
     }
 
-    /// Bytes that only journals hold.
+    /// Bytes that only journals hold or name.
     public long journaledBytes() {
         return journalParts.stream().mapToLong(part -> part.section().length()).sum();
     }

@@ -145,6 +145,8 @@ public final class PartitionsContent {
                 if (bytes != null) {
                     reading.go(
                             () -> reading.content.take(read.wanted().part(), bytes, reading.sink));
+                } else if (read.wanted().part().isDirect()) {
+                    reading.go(() -> reading.content.read(read.wanted().part(), reading.sink));
                 }
             }
         }
@@ -158,6 +160,8 @@ public final class PartitionsContent {
             ByteBuffer fetched = wanted.part().fetched();
             if (wanted.part().thinned() != null) {
                 reads.add(fetchThinned(wanted));
+            } else if (wanted.part().isDirect()) {
+                reads.add(new Read(wanted, null, null)); // it is large, and read in pieces
             } else if (fetched == null) {
                 sorted.add(wanted);
             } else {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.recovery.point;
 
+import io.varve.manifest.PartitionId;
 import io.varve.manifest.checkpoint.CheckpointStore;
 import io.varve.manifest.checkpoint.DoomedObject;
 import io.varve.manifest.hold.NamedManifest;
@@ -15,8 +16,11 @@ import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.ParallelReads;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -50,21 +54,35 @@ final class LateDeletions {
     ///
     /// @param deleted whether an intent counts: a restore may have revived the topic of an old one
     Optional<String> find(Predicate<ObjectName.Trash> deleted) throws ObjectStoreException {
+        Collection<NamedManifest> partitions = partitions();
         List<Optional<String>> found =
-                new ArrayList<>(ParallelReads.map(point.partitions(), this::ofPartition));
+                new ArrayList<>(ParallelReads.map(partitions, this::ofPartition));
         for (RestorePoint.ShardPoint shard : point.shards()) {
             found.add(ofShard(shard));
         }
         Set<Uuid> topics =
-                point.partitions().stream()
-                        .map(named -> named.id().topicId())
-                        .collect(Collectors.toSet());
+                partitions.stream().map(named -> named.id().topicId()).collect(Collectors.toSet());
         for (ObjectName.Trash intent : trash(store)) {
             if (topics.contains(intent.topicId()) && deleted.test(intent)) {
                 found.add(Optional.of(intent.key()));
             }
         }
         return found.stream().flatMap(Optional::stream).findFirst();
+    }
+
+    /// With those of which the point keeps direct segments and no manifest.
+    private Collection<NamedManifest> partitions() {
+        Map<PartitionId, NamedManifest> all = new LinkedHashMap<>();
+        point.partitions().forEach(named -> all.put(named.id(), named));
+        for (String key : point.asMarker().keys()) {
+            if (BucketKeys.parse(key) instanceof ObjectName.Segment direct) {
+                all.putIfAbsent(
+                        direct.partition(),
+                        new NamedManifest(
+                                direct.topicName(), direct.partition(), ManifestRef.NONE));
+            }
+        }
+        return all.values();
     }
 
     /// The intents to delete topics.
@@ -88,9 +106,11 @@ final class LateDeletions {
                         ? named.manifest().version() + 1
                         : 1;
         Set<String> before =
-                rows(read(named, named.manifest()))
-                        .map(DoomedObject::key)
-                        .collect(Collectors.toSet());
+                !named.manifest().exists()
+                        ? Set.of()
+                        : rows(read(named, named.manifest()))
+                                .map(DoomedObject::key)
+                                .collect(Collectors.toSet());
         for (long version = first; version <= later.getLast().version(); version++) {
             Optional<String> due =
                     rows(read(named, new ManifestRef(point.generation(), version)))

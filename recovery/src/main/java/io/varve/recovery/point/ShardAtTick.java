@@ -2,6 +2,7 @@
 package io.varve.recovery.point;
 
 import io.varve.manifest.CorruptObjectException;
+import io.varve.manifest.PartitionId;
 import io.varve.manifest.ShardId;
 import io.varve.manifest.checkpoint.CheckpointStore;
 import io.varve.manifest.checkpoint.ShardCheckpoint;
@@ -22,19 +23,25 @@ import io.varve.objectstore.ParallelReads;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.apache.kafka.image.MetadataImage;
 
 /// One shard at a tick, and the objects that say so. Owner: the caller's thread.
 ///
 /// @param partitions those that are open at the tick
+/// @param direct the direct segments that its journals name
 /// @param metadata empty but in the metadata shard
 record ShardAtTick(
-        RestorePoint.ShardPoint row, List<PartitionLedger> partitions, MetadataImage metadata) {
-    /// Reads the newest checkpoint at or below the end, and the indexes of the journals between
-    /// them.
+        RestorePoint.ShardPoint row,
+        List<PartitionLedger> partitions,
+        List<ObjectName.Segment> direct,
+        MetadataImage metadata) {
+    /// Reads the newest checkpoint at or below the end, and the indexes of the journals that it
+    /// names or that lie between them.
     ///
     /// @throws CorruptObjectException these do not lead to the end
     static ShardAtTick read(ObjectStore store, ShardId shard, long endIndex)
@@ -47,6 +54,10 @@ record ShardAtTick(
         long checkpointIndex = walk.endIndex();
         Set<String> journals = new LinkedHashSet<>();
         checkpoint.ifPresent(named -> named.journals().forEach(ref -> journals.add(ref.key())));
+        List<ObjectName.Segment> direct = new ArrayList<>();
+        if (!shard.isMetadata()) {
+            ParallelReads.map(journals, key -> directIn(store, key)).forEach(direct::addAll);
+        }
         for (List<String> some :
                 journalsIn(store, shard, checkpointIndex, endIndex).stream()
                         .gather(Gatherers.windowFixed(ParallelReads.AT_ONCE_MAX))
@@ -54,6 +65,7 @@ record ShardAtTick(
             List<PackIndex> indexes = ParallelReads.map(some, key -> PackReader.open(store, key));
             for (int i = 0; i < some.size(); i++) {
                 take(store, some.get(i), indexes.get(i), walk, metadata);
+                direct.addAll(directIn(indexes.get(i)));
             }
             journals.addAll(some);
         }
@@ -70,7 +82,43 @@ record ShardAtTick(
                 new RestorePoint.ShardPoint(
                         shard, endIndex, checkpointIndex, List.copyOf(journals)),
                 List.copyOf(walk.partitions().values()),
+                direct,
                 metadata.image());
+    }
+
+    /// A journal that cannot be read is one that no restore can use either.
+    private static List<ObjectName.Segment> directIn(ObjectStore store, String journal)
+            throws ObjectStoreException {
+        try {
+            return directIn(PackReader.open(store, journal));
+        } catch (ObjectStoreException.NotFound | CorruptObjectException _) {
+            return List.of();
+        }
+    }
+
+    private static List<ObjectName.Segment> directIn(PackIndex journal) {
+        return journal.sections().stream()
+                .filter(PackSection::isDirect)
+                .map(section -> (ObjectName.Segment) BucketKeys.parse(section.objectKey("")))
+                .toList();
+    }
+
+    /// The row with the direct segments that no manifest of the point keeps.
+    ///
+    /// @param archivedEnds of the point's partitions
+    RestorePoint.ShardPoint rowWithDirect(Map<PartitionId, Long> archivedEnds) {
+        Stream<String> needed =
+                direct.stream()
+                        .filter(segment ->
+                                segment.endOffset()
+                                        > archivedEnds.getOrDefault(
+                                                segment.partition(), Long.MAX_VALUE))
+                        .map(ObjectName.Segment::key);
+        return new RestorePoint.ShardPoint(
+                row.shard(),
+                row.endIndex(),
+                row.checkpointIndex(),
+                Stream.concat(row.journals().stream(), needed).toList());
     }
 
     private static void take(

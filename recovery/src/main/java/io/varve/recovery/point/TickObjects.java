@@ -78,29 +78,36 @@ final class TickObjects {
         }
     }
 
+    /// The manifest version that a point keeps of a partition.
+    ///
+    /// @param manifest empty when journals hold all of the partition
+    /// @param archivedEnd a restore takes the records from here on by the journals
+    private record Kept(PartitionId id, Optional<NamedManifest> manifest, long archivedEnd) {}
+
     /// @throws CorruptObjectException the bucket does not hold that tick, or not any more
     Found find() throws ObjectStoreException {
         ShardAtTick metadata = ShardAtTick.read(store, metadataShard, endOfNewestTick());
         MetadataImage image = metadata.metadata();
         Tick tick = Tick.of(image.configs()).orElseThrow();
-        List<RestorePoint.ShardPoint> shards = new ArrayList<>(List.of(metadata.row()));
+        List<ShardAtTick> shards = new ArrayList<>(List.of(metadata));
         Map<PartitionId, PartitionLedger> open = new TreeMap<>();
         metadata.partitions().forEach(ledger -> open.put(ledger.id(), ledger));
         for (Map.Entry<ShardId, Long> end : tick.ends().entrySet()) {
             ShardAtTick shard = ShardAtTick.read(store, end.getKey(), end.getValue());
-            shards.add(shard.row());
+            shards.add(shard);
             shard.partitions()
                     .forEach(ledger -> open.merge(ledger.id(), ledger, TickObjects::later));
         }
         shards.addAll(arrivals(image, tick, open));
         List<Reach> reaches = new ArrayList<>(open.values().stream().map(Reach::of).toList());
         reaches.addAll(imports(image, open.keySet()));
+        List<Kept> kept = ParallelReads.map(reaches, this::manifest);
+        Map<PartitionId, Long> archivedEnds =
+                kept.stream().collect(Collectors.toMap(Kept::id, Kept::archivedEnd));
         return new Found(
                 tick,
-                shards,
-                ParallelReads.map(reaches, this::manifest).stream()
-                        .flatMap(Optional::stream)
-                        .toList(),
+                shards.stream().map(shard -> shard.rowWithDirect(archivedEnds)).toList(),
+                kept.stream().flatMap(partition -> partition.manifest().stream()).toList(),
                 open.keySet().stream()
                         .map(PartitionId::topicId)
                         .filter(id ->
@@ -156,7 +163,7 @@ final class TickObjects {
     /// has let it go, and only their first checkpoint has it.
     ///
     /// @param open gets these partitions
-    private List<RestorePoint.ShardPoint> arrivals(
+    private List<ShardAtTick> arrivals(
             MetadataImage image, Tick tick, Map<PartitionId, PartitionLedger> open)
             throws ObjectStoreException {
         Set<PartitionId> missing = new HashSet<>(partitionsOf(image));
@@ -178,7 +185,7 @@ final class TickObjects {
                         return true;
                     });
         }
-        List<RestorePoint.ShardPoint> rows = new ArrayList<>();
+        List<ShardAtTick> shards = new ArrayList<>();
         for (ShardId other : others) {
             ShardAtTick shard = ShardAtTick.read(store, other, 0);
             List<PartitionLedger> arriving =
@@ -187,10 +194,10 @@ final class TickObjects {
                             .toList();
             arriving.forEach(ledger -> open.merge(ledger.id(), ledger, TickObjects::later));
             if (!arriving.isEmpty()) {
-                rows.add(shard.row());
+                shards.add(shard);
             }
         }
-        return rows;
+        return shards;
     }
 
     private static List<PartitionId> partitionsOf(MetadataImage image) {
@@ -220,9 +227,7 @@ final class TickObjects {
     /// The newest version that does not reach beyond the tick. The one that the checkpoint names
     /// will not do: an idle shard writes no checkpoints, so merging or compaction may have replaced
     /// it long ago.
-    ///
-    /// @return empty when journals hold all of the partition
-    private Optional<NamedManifest> manifest(Reach reach) throws ObjectStoreException {
+    private Kept manifest(Reach reach) throws ObjectStoreException {
         List<ManifestRef> candidates =
                 new ArrayList<>(
                         versionsAfter(
@@ -233,8 +238,13 @@ final class TickObjects {
             candidates.addFirst(reach.known());
         }
         for (ManifestRef ref : candidates.reversed()) {
-            if (reach.allows(ManifestStore.read(store, reach.topicName(), reach.id(), ref))) {
-                return Optional.of(new NamedManifest(reach.topicName(), reach.id(), ref));
+            PartitionManifest manifest =
+                    ManifestStore.read(store, reach.topicName(), reach.id(), ref);
+            if (reach.allows(manifest)) {
+                return new Kept(
+                        reach.id(),
+                        Optional.of(new NamedManifest(reach.topicName(), reach.id(), ref)),
+                        Math.max(reach.logStart(), manifest.archivedEnd()));
             }
         }
         if (reach.known().exists()) {
@@ -244,7 +254,7 @@ final class TickObjects {
                             + ", partition="
                             + reach.id().partition());
         }
-        return Optional.empty();
+        return new Kept(reach.id(), Optional.empty(), reach.logStart());
     }
 
     /// The later versions that a generation has written, oldest first.

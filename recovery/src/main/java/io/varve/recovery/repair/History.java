@@ -34,6 +34,12 @@ final class History {
         return generation == current || (generation < current && section.endOffset() <= end);
     }
 
+    /// Whether a direct segment has the partition's records, and not some that the rebuild of a
+    /// shard has dropped.
+    boolean has(PackSection direct) {
+        return direct.endsIn(manifest.epochStarts());
+    }
+
     /// The row's end lies behind markers, which begin with the new generation's first epoch. A row
     /// that was made again from a later checkpoint may have a higher epoch and a later end.
     private long restoredEnd(Cut.PartitionCut row) {

@@ -9,6 +9,7 @@ import io.varve.manifest.pack.PackIndex;
 import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.partition.ManifestStore;
 import io.varve.manifest.partition.PartitionManifest;
+import io.varve.manifest.partition.SegmentEntry;
 import io.varve.manifest.whole.WholeObjects;
 import io.varve.objectstore.BodyBlocks;
 import io.varve.objectstore.ByteRange;
@@ -95,12 +96,15 @@ final class Misplaced {
     private boolean isNamed(ObjectName.Segment name, Found pack)
             throws ObjectStoreException, RecoveryException {
         PartitionManifest manifest = remains.manifest(name.partition()).orElse(null);
-        return manifest != null
-                && ManifestStore.entry(remains.store, manifest, name)
-                        .filter(entry ->
-                                entry.bytes() == pack.object().bytes()
-                                        && entry.indexCrc() == pack.indexCrc())
-                        .isPresent();
+        Optional<SegmentEntry> row =
+                manifest == null
+                        ? Optional.empty()
+                        : ManifestStore.entry(remains.store, manifest, name);
+        return (row.isPresent() ? row : remains.namedByJournal(name))
+                .filter(entry ->
+                        entry.bytes() == pack.object().bytes()
+                                && entry.indexCrc() == pack.indexCrc())
+                .isPresent();
     }
 
     /// What is under a name that is not its own: if its own has it too, this one only confuses.

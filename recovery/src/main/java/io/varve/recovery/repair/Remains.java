@@ -15,6 +15,7 @@ import io.varve.manifest.pack.PackReader;
 import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.partition.ManifestStore;
 import io.varve.manifest.partition.PartitionManifest;
+import io.varve.manifest.partition.SegmentEntry;
 import io.varve.manifest.retired.RetiredKeys;
 import io.varve.manifest.retired.WithoutRetired;
 import io.varve.manifest.whole.WholeObjects;
@@ -125,6 +126,18 @@ final class Remains {
             }
         }
         return parts;
+    }
+
+    /// A direct segment as a journal names it; empty when none does.
+    Optional<SegmentEntry> namedByJournal(ObjectName.Segment name) throws ObjectStoreException {
+        for (Pack pack : name.isDirect() ? journals() : List.<Pack>of()) {
+            PackSection section = pack.index().section(name.partition()).orElse(null);
+            if (section != null && section.objectKey(pack.key()).equals(name.key())) {
+                return Optional.ofNullable(section.direct())
+                        .map(direct -> SegmentEntry.of(section, direct));
+            }
+        }
+        return Optional.empty();
     }
 
     private List<Pack> journals() throws ObjectStoreException {

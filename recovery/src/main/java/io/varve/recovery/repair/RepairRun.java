@@ -41,7 +41,7 @@ import java.util.random.RandomGenerator;
 public final class RepairRun {
     private static final int ROUNDS_MAX = 10;
 
-    private static final String NEEDS_A_DISK =
+    static final String NEEDS_A_DISK =
             "no other object has what it held; start a broker that still has its disk, which writes again what its log holds, or restore it from an old version or a backup. `varve recover run --accept-loss` restores the cluster without it";
 
     private final ObjectStore store;
@@ -319,6 +319,8 @@ public final class RepairRun {
                                 ref,
                                 plan.logStart(),
                                 Math.max(plan.archivedEnd(), endMin),
+                                Math.max(plan.endOffset(), endMin),
+                                plan.state().epochs(),
                                 settings.acceptLoss()),
                         settings.random());
         return made.isEmpty()

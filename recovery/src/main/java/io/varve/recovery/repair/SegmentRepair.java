@@ -71,6 +71,10 @@ final class SegmentRepair {
 
     Way segment(ObjectName.Segment name) throws ObjectStoreException, RecoveryException {
         Optional<PartitionManifest> known = remains.manifest(name.partition());
+        if (name.isDirect()
+                && name.endOffset() > known.map(PartitionManifest::archivedEnd).orElse(0L)) {
+            return new Way.None(RepairRun.NEEDS_A_DISK);
+        }
         if (known.isEmpty()) {
             return new Way.None("no manifest that names it can be read");
         }
@@ -91,7 +95,11 @@ final class SegmentRepair {
                 all.stream()
                         .filter(part ->
                                 part.section().hasRecords()
-                                        && part.section().endOffset() > entry.baseOffset()
+                                        && part.section().endOffset()
+                                                > entry.baseOffset() // A direct segment that is
+                                        // there is among the
+                                        // segments.
+                                        && !part.isDirect()
                                         && part.section().baseOffset() < entry.endOffset())
                         .sorted(
                                 Comparator.comparingLong(
@@ -189,6 +197,7 @@ final class SegmentRepair {
                 remains.open(object.key())
                         .flatMap(index -> index.section(name.partition()))
                         .filter(section -> history.holds(other.generation(), section))
+                        .filter(section -> !other.isDirect() || history.has(section))
                         .filter(SegmentRepair::isDense)
                         .ifPresent(section -> parts.add(new JournalPart(object.key(), section)));
             }

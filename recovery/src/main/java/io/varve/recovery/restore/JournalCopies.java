@@ -23,7 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// Copies the sections that [NeededJournals] names into roll-ups of the new shard. Stateless.
+/// Copies the sections that [NeededJournals] names into roll-ups of the new shard. A direct segment
+/// is not copied: the roll-up names it as the journal did. Stateless.
 final class JournalCopies {
     /// Each is in memory whole, so only small ones are made more than two at a time.
     private static final int AT_ONCE_MIN = 2;
@@ -82,7 +83,10 @@ final class JournalCopies {
         long bytesMax =
                 copies.stream()
                         .mapToLong(parts ->
-                                parts.stream().mapToLong(part -> part.section().length()).sum()
+                                parts.stream()
+                                                .filter(part -> !part.isDirect())
+                                                .mapToLong(part -> part.section().length())
+                                                .sum()
                                         + SPARE_BYTES
                                                 * Math.min(parts.size(), ParallelReads.AT_ONCE_MAX))
                         .reduce(1, Math::max);
@@ -98,10 +102,12 @@ final class JournalCopies {
             String original,
             long timeMs)
             throws ObjectStoreException {
-        List<JournalPart> parts = copied.getOrDefault(original, List.of());
+        List<JournalPart> all = copied.getOrDefault(original, List.of());
+        List<JournalPart> parts = all.stream().filter(part -> !part.isDirect()).toList();
         List<ByteBuffer> batches = ParallelReads.map(parts, part -> part.batches(store));
         byte[] pack;
         try (PackWriter writer = PackWriter.inMemory()) {
+            all.stream().filter(JournalPart::isDirect).forEach(part -> writer.name(part.section()));
             for (int i = 0; i < parts.size(); i++) {
                 PackSection section = parts.get(i).section();
                 writer.section(

@@ -26,6 +26,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the manifest of one partition at an earlier tick: a version from before the tick, and the
@@ -34,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// records of thinned ones are (decision 0050). Owner: one thread.
 final class EarlierManifest {
     private final ObjectStore store;
+    private final DirectSegments direct;
     private final Setting setting;
     private final PartitionState known;
     private final long stableEnd;
@@ -47,10 +50,12 @@ final class EarlierManifest {
 
     EarlierManifest(
             ObjectStore store,
+            DirectSegments direct,
             Setting setting,
             PartitionLedger ledger,
             List<JournalPart> sections) {
         this.store = store;
+        this.direct = direct;
         this.setting = setting;
         this.known = ledger.snapshot();
         this.stableEnd = ledger.lastStableOffset();
@@ -171,13 +176,23 @@ final class EarlierManifest {
     }
 
     /// The sections, those of thinned journals with the whereabouts of their records where these
-    /// are needed. A section whose records are nowhere is left out.
+    /// are needed. A section whose records are nowhere is left out; a direct one stays, so that its
+    /// segment is reported.
     private List<JournalPart> found(LaterSegments segments, long archivedEnd)
             throws ObjectStoreException {
         List<JournalPart> found = new ArrayList<>();
+        Set<String> faulty =
+                direct
+                        .faultsOf(
+                                sections.stream()
+                                        .filter(part -> part.section().endOffset() > archivedEnd)
+                                        .toList())
+                        .stream()
+                        .map(Finding::key)
+                        .collect(Collectors.toSet());
         for (JournalPart part : sections) {
             PackSection section = part.section();
-            if (part.thinned() == null
+            if ((part.thinned() == null && !faulty.contains(part.objectKey()))
                     || !section.hasRecords()
                     || section.endOffset() <= archivedEnd) {
                 found.add(part);
@@ -191,6 +206,8 @@ final class EarlierManifest {
             }
             if (!spans.isEmpty()) {
                 found.add(new JournalPart(part.key(), section, null, new Whereabouts(from, spans)));
+            } else if (part.isDirect()) {
+                found.add(part);
             }
         }
         return found;

@@ -6,7 +6,6 @@ import io.varve.manifest.checkpoint.JournalRef;
 import io.varve.manifest.pack.PackIndex;
 import io.varve.manifest.pack.PackSection;
 import io.varve.recovery.content.JournalPart;
-import io.varve.recovery.content.Whereabouts;
 import java.nio.ByteBuffer;
 import java.util.Map;
 
@@ -17,10 +16,8 @@ import java.util.Map;
 record Journal(
         JournalRef ref, PackIndex index, Map<PartitionId, ByteBuffer> fetched, boolean thinned) {
     JournalPart part(PackSection section) {
-        return new JournalPart(
-                ref.key(),
-                section,
-                fetched.get(section.partition()),
-                thinned ? Whereabouts.UNKNOWN : null);
+        return thinned
+                ? JournalPart.ofThinned(ref.key(), section)
+                : new JournalPart(ref.key(), section, fetched.get(section.partition()), null);
     }
 }

@@ -5,6 +5,7 @@ import io.varve.manifest.PartitionId;
 import io.varve.manifest.ShardId;
 import io.varve.manifest.checkpoint.JournalRef;
 import io.varve.manifest.key.BucketKeys;
+import io.varve.manifest.pack.PackSection;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.recovery.content.JournalPart;
@@ -18,13 +19,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The journals that a restored shard begins with. Immutable.
 ///
-/// Most are named as they are. Three kinds are copied into roll-ups of the new shard instead, with
+/// Most are named as they are. Four kinds are copied into roll-ups of the new shard instead, with
 /// only the sections that are needed: a journal with records after a restored end, whose offsets
 /// the new generation gives out again; a spare one, which is doomed or belongs to another shard;
-/// and one that was thinned.
+/// one that was thinned; and one that names a direct segment that is lost.
 ///
 /// @param refs all of them in order, also those that are to be copied
 /// @param copied by key: the sections to keep
@@ -39,9 +41,9 @@ public record NeededJournals(List<JournalRef> refs, Map<String, List<JournalPart
     static NeededJournals of(
             ShardHistory shard, List<PartitionPlan> partitions, Comparator<String> order) {
         Map<String, List<JournalPart>> needed = new HashMap<>();
-        Map<PartitionId, Long> ends = new HashMap<>();
+        Map<PartitionId, PartitionPlan> plans = new HashMap<>();
         for (PartitionPlan partition : partitions) {
-            ends.put(partition.id(), partition.endOffset());
+            plans.put(partition.id(), partition);
             partition
                     .journalParts()
                     .forEach(part ->
@@ -53,7 +55,9 @@ public record NeededJournals(List<JournalRef> refs, Map<String, List<JournalPart
             String key = journal.ref().key();
             List<JournalPart> kept =
                     Objects.requireNonNullElseGet(needed.remove(key), ArrayList::new);
-            if (!journal.thinned() && !reachesBeyond(shard, journal, ends)) {
+            if (!journal.thinned()
+                    && !reachesBeyond(shard, journal, plans)
+                    && !namesLostSegment(journal, kept, plans)) {
                 refs.add(journal.ref());
                 continue;
             }
@@ -86,8 +90,9 @@ public record NeededJournals(List<JournalRef> refs, Map<String, List<JournalPart
         Set<String> wanted =
                 own.stream().map(JournalRef::key).collect(Collectors.toCollection(HashSet::new));
         wanted.removeIf(key ->
-                copied.getOrDefault(key, List.of()).stream()
-                        .anyMatch(part -> part.thinned() != null));
+                copied.containsKey(key)
+                        && copied.get(key).stream()
+                                .allMatch(part -> part.thinned() != null || part.isDirect()));
         if (!wanted.isEmpty()) {
             BucketSurvey.journalsOf(
                             store, shard, own.getFirst().firstIndex(), own.getLast().endIndex())
@@ -98,7 +103,7 @@ public record NeededJournals(List<JournalRef> refs, Map<String, List<JournalPart
 
     /// Also when the partition is restored in another shard: it may end earlier there.
     private static boolean reachesBeyond(
-            ShardHistory shard, Journal journal, Map<PartitionId, Long> ends) {
+            ShardHistory shard, Journal journal, Map<PartitionId, PartitionPlan> plans) {
         AfterTick after = shard.afterTick();
         return after != null
                 && after.has(journal.ref().key())
@@ -107,6 +112,28 @@ public record NeededJournals(List<JournalRef> refs, Map<String, List<JournalPart
                                 section.hasRecords()
                                         && shard.ledgers().containsKey(section.partition())
                                         && section.endOffset()
-                                                > ends.getOrDefault(section.partition(), 0L));
+                                                > endOf(plans.get(section.partition())));
+    }
+
+    private static long endOf(@Nullable PartitionPlan plan) {
+        return plan == null ? 0 : plan.endOffset();
+    }
+
+    /// Brokers would read from that segment, and not from what stands in for it.
+    private static boolean namesLostSegment(
+            Journal journal, List<JournalPart> kept, Map<PartitionId, PartitionPlan> plans) {
+        for (PackSection section : journal.index().sections()) {
+            PartitionPlan plan = section.isDirect() ? plans.get(section.partition()) : null;
+            if (plan != null
+                    && section.endOffset() > plan.archivedEnd()
+                    && section.baseOffset() < plan.endOffset()
+                    && kept.stream()
+                            .noneMatch(part ->
+                                    part.isDirect()
+                                            && part.section().partition().equals(plan.id()))) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -34,6 +34,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /// Brings together what a shard knows of a partition and what its manifest says, and checks that
 /// manifest and journals leave no offset out. Thread-safe.
@@ -42,12 +43,14 @@ final class PartitionReader {
     private final int sourceGeneration;
     private final SpareJournals spare;
     private final StoredSizes sizes;
+    private final DirectSegments direct;
 
     PartitionReader(ObjectStore store, int sourceGeneration, SpareJournals spare) {
         this.store = store;
         this.sourceGeneration = sourceGeneration;
         this.spare = spare;
         this.sizes = new StoredSizes(store);
+        this.direct = new DirectSegments(store);
     }
 
     /// A partition and what is wrong with it.
@@ -144,7 +147,7 @@ final class PartitionReader {
             throws ObjectStoreException {
         EarlierVersions versions =
                 EarlierVersions.list(store, ledger, sourceGeneration, setting.tick());
-        EarlierManifest earlier = new EarlierManifest(store, setting, ledger, named);
+        EarlierManifest earlier = new EarlierManifest(store, direct, setting, ledger, named);
         List<Outcome> lossy = new ArrayList<>();
         for (ManifestRef ref : versions.candidates()) {
             PartitionManifest base = ref.exists() ? versions.read(ref).orElse(null) : null;
@@ -213,7 +216,11 @@ final class PartitionReader {
         if (manifest.isPresent()) {
             findings.addAll(missingSegments(manifest.get(), state, leftOut));
         }
-        return new Outcome(plan, findings);
+        List<Finding> faults = direct.faultsOf(needed);
+        findings.addAll(faults);
+        return new Outcome(
+                plan.without(faults.stream().map(Finding::key).collect(Collectors.toSet())),
+                findings);
     }
 
     private PartitionState state(

@@ -18,7 +18,6 @@ import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.recovery.content.JournalPart;
-import io.varve.recovery.content.Whereabouts;
 import io.varve.recovery.content.Whereabouts.Span;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -175,10 +174,7 @@ final class ThinnedJournals {
             indexOf(journal.key(), journal.bytes()).stream()
                     .flatMap(kept -> kept.open(journal.key(), slim).sections().stream())
                     .filter(PackSection::hasRecords)
-                    .forEach(section ->
-                            parts.add(
-                                    new JournalPart(
-                                            journal.key(), section, null, Whereabouts.UNKNOWN)));
+                    .forEach(section -> parts.add(JournalPart.ofThinned(journal.key(), section)));
         }
         return parts.stream().collect(Collectors.groupingBy(part -> part.section().partition()));
     }

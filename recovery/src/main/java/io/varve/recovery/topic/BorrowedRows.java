@@ -2,6 +2,7 @@
 package io.varve.recovery.topic;
 
 import io.varve.manifest.CorruptObjectException;
+import io.varve.manifest.pack.DirectSegment;
 import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.pack.PackSection.SparsePoint;
 import io.varve.manifest.partition.Gap;
@@ -21,8 +22,8 @@ import java.util.List;
 import java.util.Optional;
 
 /// The rows by which a new partition names the records of a planned one where they are: in its
-/// segments, and after those in sections of journals. Reads pages, no records. Owner: the caller's
-/// thread.
+/// segments, and after those in sections of journals or in the direct segments that journals name.
+/// Reads pages, no records. Owner: the caller's thread.
 final class BorrowedRows {
 
     /// A row serves about so much of a section at most: the merger makes a segment of it in memory.
@@ -111,6 +112,15 @@ final class BorrowedRows {
         if (position < end && section.baseOffset() > position) {
             throw missing();
         }
+        DirectSegment direct = section.direct();
+        boolean isFirst = entries.isEmpty() && gaps.isEmpty();
+        if (direct != null && position < end && (isFirst || section.baseOffset() == position)) {
+            entries.add(
+                    SegmentEntry.of(section, direct)
+                            .clippedAt(end)
+                            .lentBy(section.topicName(), section.partition()));
+            position = end;
+        }
         while (position < end) {
             SparsePoint from = section.pointForOffset(position);
             Optional<SparsePoint> to =
@@ -147,7 +157,7 @@ final class BorrowedRows {
             }
         }
         return new SegmentOrigin.Section(
-                part.key(),
+                part.objectKey(),
                 section.position(),
                 section.length(),
                 section.endOffset(),
