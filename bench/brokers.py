@@ -19,8 +19,8 @@ KAFKA = "4.3.1"
 HEAP = "-Xms1g -Xmx1g"
 SHIPPED, FLUSHING, TIERED, TIERED_FLUSHING = PEERS = ("kafka", "kafka-fsync", "kafka-tiered", "kafka-tiered-fsync")
 # Both sides look at retention this often, and keep what it removes this long.
-RETENTION_CHECK_MS = 5_000
-WINDOW_MS = 10_000
+RETENTION_CHECK_MS = 2_000
+WINDOW_MS = 5_000
 # With --tls: where the brokers' certificate is.
 TLS = None
 
@@ -47,6 +47,10 @@ def free_ports(count):
     for s in sockets:
         s.close()
     return ports
+
+
+def free_memory_bytes() -> int:
+    return int(re.findall(r"MemAvailable: *(\d+)", pathlib.Path("/proc/meminfo").read_text())[0]) * 1024
 
 
 def kafka_jars():

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 import loads
-from brokers import WINDOW_MS, Clients, Cluster
+from brokers import WINDOW_MS, Clients, Cluster, free_memory_bytes
 from loads import RECORD
 
 Figures = dict[str, float]
@@ -51,10 +51,18 @@ def stagger(clients: Clients, cluster: Cluster) -> None:
         clients.run("produce", **at(cluster), partition=partition, records=partition * SEGMENT_RECORDS // PARTITIONS, bytes=RECORD, batch=512 << 10)
 
 
+def check_room(cluster: Cluster, records: int) -> None:
+    """A bucket on a RAM disk must not take the machine's last memory. Records may go there twice."""
+    if cluster.bucket.is_relative_to("/dev/shm") and free_memory_bytes() < min(2 * records * RECORD, 4 * GB) + GB:
+        raise SystemExit(f"memory is nearly full, and the bucket of {cluster.name} has {stored_bytes(cluster.bucket) / GB:.1f} GB: "
+                         "put it on a disk with --bucket")
+
+
 def warm_up(clients: Clients, cluster: Cluster, sizes: Sizes) -> Iterator[tuple[int, float]]:
     """Brokers run for months; the first minutes of a JVM say little about that. Yields the records so far, and the last MB/s."""
     end, records = time.monotonic() + sizes.warm_up_s, 0
     while records < sizes.warm_up_records and (left_s := round(end - time.monotonic())) > 0:
+        check_room(cluster, WARM_UP_SLICE)
         answer = clients.run("produce", **at(cluster), records=min(WARM_UP_SLICE, sizes.warm_up_records - records), bytes=RECORD, seconds=left_s)
         records += int(answer["records"])
         yield records, mb_s(answer)
@@ -139,6 +147,7 @@ def costed(clients: Clients, cluster: Cluster, command: str, topic: str = TOPIC,
 
 def bulk(clients: Clients, cluster: Cluster, sizes: Sizes, command: str) -> Figures:
     """As fast as the brokers take it, with the producer's default settings."""
+    check_room(cluster, sizes.round_records)
     return costed(clients, cluster, command, records=sizes.round_records, seconds=sizes.round_s, step=SEGMENT_RECORDS)
 
 

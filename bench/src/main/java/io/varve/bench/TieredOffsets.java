@@ -9,7 +9,7 @@ import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
-/// Asks Kafka how much of a topic is in its tiered storage.
+/// Asks Kafka how much of a topic is in its tiered storage, which is `LocalTieredStorage` here.
 final class TieredOffsets {
     private TieredOffsets() {}
 
