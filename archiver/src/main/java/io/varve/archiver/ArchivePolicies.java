@@ -23,6 +23,11 @@ public interface ArchivePolicies {
         return false;
     }
 
+    /// Whether every broker of the cluster can read a journal that names direct segments.
+    default boolean allReadDirectSegments() {
+        return true;
+    }
+
     /// How long the bucket keeps what is removed. Cheap; ask it with the broker's own clock.
     default RestoreWindow window() {
         return RestoreWindow.NONE;

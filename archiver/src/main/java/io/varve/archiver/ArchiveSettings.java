@@ -45,7 +45,12 @@ public record ArchiveSettings(
     /// @param bytes record bytes in one journal (one larger frame may be its own journal); also
     ///   what the journaler holds in memory. More than [#BYTES_MAX] counts as that
     /// @param pollMs how often it looks for more while it collects a journal
-    public record Journals(long intervalMs, int bytes, long pollMs) {
+    /// @param directBytes a section of this size goes into a segment that the journal only names,
+    ///   and does not count in `bytes`; 0 for never
+    public record Journals(long intervalMs, int bytes, long pollMs, long directBytes) {
+        /// A journal covers about so many sections of `directBytes` at most.
+        private static final int DIRECT_SECTIONS = 32;
+
         /// With tiny batches of many producers, a journal and its index take almost three times its
         /// record bytes. That must fit into one put.
         static final int BYTES_MAX = (int) (ObjectStore.MAX_OBJECT_BYTES / 4);
@@ -53,11 +58,26 @@ public record ArchiveSettings(
         public Journals {
             bytes = Math.min(bytes, BYTES_MAX);
             check(
-                    intervalMs > 0 && bytes > 0 && pollMs > 0,
+                    intervalMs > 0 && bytes > 0 && pollMs > 0 && directBytes >= 0,
                     "bad journal settings",
                     intervalMs,
                     bytes,
-                    pollMs);
+                    pollMs,
+                    directBytes);
+        }
+
+        /// Without direct segments.
+        public Journals(long intervalMs, int bytes, long pollMs) {
+            this(intervalMs, bytes, pollMs, 0);
+        }
+
+        public Journals withDirectBytes(long other) {
+            return new Journals(intervalMs, bytes, pollMs, other);
+        }
+
+        /// Record bytes of a journal together with its direct segments.
+        long wholeBytes() {
+            return Math.clamp(DIRECT_SECTIONS * directBytes, bytes, BYTES_MAX);
         }
     }
 

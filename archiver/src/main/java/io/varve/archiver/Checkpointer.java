@@ -63,6 +63,7 @@ final class Checkpointer implements Stepper {
     private long lastAtMs;
     private int journalsAtLast;
     private long journalBytesAtLast;
+    private long directBytesAtLast;
     private long nextOlderSearchMs;
 
     private volatile long lastCheckpointAtMs;
@@ -171,7 +172,8 @@ final class Checkpointer implements Stepper {
         boolean due =
                 demanded.get() != null
                         || now - lastAtMs >= settings.intervalMs()
-                        || areJournalsEnough(settings);
+                        || areJournalsEnough(settings)
+                        || areDirectBytesEnough(settings);
         if (due && !topicsWritten.getAsBoolean()) {
             return new StepResult.Waiting(pollMs());
         }
@@ -193,6 +195,12 @@ final class Checkpointer implements Stepper {
             return new StepResult.Progressed();
         }
         return draft(last, settings);
+    }
+
+    /// As many as full journals would hold: local disk waits for the floor.
+    private boolean areDirectBytesEnough(ArchiveSettings.Checkpoints settings) {
+        return shadow.directBytesTaken() - directBytesAtLast
+                >= (long) settings.journals() * context.settings().journals().bytes();
     }
 
     /// Many small journals make checkpoints large, which then come less often.
@@ -342,6 +350,7 @@ final class Checkpointer implements Stepper {
         lastAtMs = context.clock().millis();
         lastCheckpointAtMs = lastAtMs;
         journalBytesAtLast = shadow.journalBytesTaken();
+        directBytesAtLast = shadow.directBytesTaken();
         journalsAtLast = shadow.journalsTaken();
         uncoveredSinceMs = 0;
         settle(checkpoint.endIndex());

@@ -15,12 +15,15 @@ import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.key.ObjectName;
 import io.varve.manifest.metadata.MetadataFold;
 import io.varve.manifest.retired.KeyHashes;
+import io.varve.manifest.state.PartitionState;
 import io.varve.manifest.state.PartitionState.ManifestRef;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.ParallelReads;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,11 +42,21 @@ final class GenerationStart {
     private final ArchiveContext context;
     private final KeyHashes named = new KeyHashes();
 
+    /// Offsets that the first checkpoints leave to journals.
+    private final Map<PartitionId, Range> inJournals = new HashMap<>();
+
     private final Set<PartitionId> closed = new HashSet<>();
     private final Set<PartitionId> unknown = ConcurrentHashMap.newKeySet();
     private final Set<Uuid> liveTopics = new HashSet<>();
     private final Set<Uuid> closedTopics = new HashSet<>();
     private final Set<NamedManifest> unread = new LinkedHashSet<>();
+
+    private record Range(long baseOffset, long endOffset) {
+        Range with(Range other) {
+            return new Range(
+                    Math.min(baseOffset, other.baseOffset), Math.max(endOffset, other.endOffset));
+        }
+    }
 
     private GenerationStart(ArchiveContext context) {
         this.context = context;
@@ -82,7 +95,11 @@ final class GenerationStart {
 
     private void take(ShardCheckpoint first) {
         named.addAll(first.journals().stream().map(JournalRef::key).toList());
-        first.partitions().forEach(state -> take(state.topicName(), state.id(), state.manifest()));
+        for (PartitionState state : first.partitions()) {
+            take(state.topicName(), state.id(), state.manifest());
+            inJournals.merge(
+                    state.id(), new Range(state.archivedEnd(), state.highWatermark()), Range::with);
+        }
         for (ClosedPartition gone : first.closed()) {
             if (!gone.moved()) {
                 closed.add(gone.id());
@@ -129,7 +146,7 @@ final class GenerationStart {
     /// they can be undeleted until their shards remove them.
     boolean mayNeed(String key) {
         return switch (BucketKeys.parse(key)) {
-            case ObjectName.Segment name -> mayNeed(name.partition(), key);
+            case ObjectName.Segment name -> mayNeed(name.partition(), key) || mayBeInJournal(name);
             case ObjectName.Page name -> mayNeed(name.partition(), key);
             case ObjectName.Manifest name -> mayNeed(name.partition(), key);
             case ObjectName.TopicJson name ->
@@ -143,6 +160,15 @@ final class GenerationStart {
 
     private boolean mayNeed(PartitionId id, String key) {
         return closed.contains(id) || unknown.contains(id) || named.contains(key);
+    }
+
+    /// By offsets, because the journals that would tell may be gone or damaged.
+    private boolean mayBeInJournal(ObjectName.Segment name) {
+        Range range = inJournals.get(name.partition());
+        return name.isDirect()
+                && range != null
+                && name.endOffset() > range.baseOffset()
+                && name.baseOffset() < range.endOffset();
     }
 
     boolean isLive(Uuid topicId) {

@@ -15,20 +15,28 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// The next journal while it is collected: committed frames, regrouped by partition. Folds into
 /// copies of the shadow's ledgers, so that nothing is lost when another leader's journal is found
 /// in its place. Holds the frames' buffers, copies none, and reads their headers only: the put
-/// verifies the bytes. Owner: the journaler.
+/// verifies the bytes.
+///
+/// A draft whose bytes will mostly go into direct segments may [#letGo] of the buffers and grow
+/// beyond the memory for journals. Owner: the journaler.
 final class JournalDraft {
     private final ShardShadow shadow;
     private final boolean keepsBatches;
+    private final @Nullable DirectRule direct;
+    private final Map<PartitionId, Long> directBytesMax = new HashMap<>();
     private final PackWriter writer = PackWriter.inMemory().unverified();
-    private final Map<PartitionId, SectionBuilder> sections = new HashMap<>();
+    private final Map<PartitionId, SectionBuilder> sections = new LinkedHashMap<>();
     private final Map<PartitionId, PartitionLedger> ledgers = new HashMap<>();
     private final Set<PartitionId> closed = new HashSet<>();
     private final Map<PartitionId, List<ByteBuffer>> batches = new HashMap<>();
@@ -41,9 +49,13 @@ final class JournalDraft {
     private long firstContentFrameMs;
     private long contentEndIndex;
     private long bytes;
+    private long detachedBytes;
+    private boolean isInLog;
 
     /// @param metadataShard keeps the batches by partition, because the shadow replays them
-    JournalDraft(ShardShadow shadow, boolean metadataShard) {
+    /// @param direct null when all sections stay in the journal
+    JournalDraft(ShardShadow shadow, boolean metadataShard, @Nullable DirectRule direct) {
+        this.direct = direct;
         this.shadow = shadow;
         this.keepsBatches = metadataShard;
         this.firstIndex = shadow.position().endIndex();
@@ -149,6 +161,88 @@ final class JournalDraft {
                         opened.startOffset()))
                 .fact(opened);
         return true;
+    }
+
+    private long directBytesMax(DirectRule rule, SectionBuilder section) {
+        return directBytesMax.computeIfAbsent(section.partition(), rule::bytesMax);
+    }
+
+    /// Whether a frame would make a section too large for a direct segment.
+    boolean endsBefore(CommittedFrame frame) {
+        if (direct == null) {
+            return false;
+        }
+        Map<PartitionId, Long> added = new HashMap<>();
+        for (CommittedFrame.Slice slice : frame.slices()) {
+            if (slice instanceof CommittedFrame.Data data) {
+                SectionBuilder section = sections.get(data.partition());
+                if (section != null && section.bytes() >= direct.bytesMin()) {
+                    long more =
+                            added.merge(
+                                    data.partition(), (long) data.bytes().remaining(), Long::sum);
+                    long bytesMax = directBytesMax(direct, section);
+                    if (section.bytes() + more > bytesMax && direct.allows(section, bytesMax)) {
+                        return true;
+                    }
+                }
+            }
+        }
+        return false;
+    }
+
+    /// Bytes that will be in the journal itself, if it goes on as it began until it is full or due.
+    long stayingBytes(ArchiveSettings.Journals settings) {
+        long tookMs = Math.max(1, lastFrameTimeMs - firstContentFrameMs);
+        long expected =
+                Math.max(
+                        bytes,
+                        Math.min(settings.wholeBytes(), bytes * settings.intervalMs() / tookMs));
+        long staying = bytes;
+        if (direct != null) {
+            for (SectionBuilder section : sections.values()) {
+                if (wouldBeLarge(direct, section, expected)
+                        && direct.allows(section, directBytesMax(direct, section))) {
+                    staying -= section.bytes() - section.indexBytes();
+                }
+            }
+        }
+        return staying;
+    }
+
+    private boolean wouldBeLarge(DirectRule rule, SectionBuilder section, long journalBytes) {
+        return section.bytes() * journalBytes >= rule.bytesMin() * bytes;
+    }
+
+    /// Holds no records from now on: the puts read them from the local log.
+    void letGo(ShardSource log) {
+        writer.letGo(wanted -> LogBlocks.of(log, wanted));
+        isInLog = true;
+    }
+
+    /// Whether it has let go.
+    boolean isInLog() {
+        return isInLog;
+    }
+
+    /// Makes the direct segments that the journal will name. The draft takes nothing more.
+    List<PackWriter.Detached> detach(PackFacts facts, RandomGenerator random, long wholeBytes)
+            throws IOException {
+        List<PackWriter.Detached> segments = new ArrayList<>();
+        for (SectionBuilder section : sections.values()) {
+            if (direct != null
+                    && !closed.contains(section.partition())
+                    && direct.takes(
+                            section, isInLog && wouldBeLarge(direct, section, wholeBytes))) {
+                segments.add(writer.detach(section, facts, random.nextLong()));
+                detachedBytes += section.bytes();
+            }
+        }
+        return segments;
+    }
+
+    /// Record bytes that were not detached.
+    long insideBytes() {
+        return bytes - detachedBytes;
     }
 
     /// The pack of everything taken so far. The draft takes nothing more.

@@ -5,6 +5,7 @@ import io.varve.archiver.ShardSource.HotPartition;
 import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.checkpoint.JournalRef;
 import io.varve.manifest.key.BucketKeys;
+import io.varve.manifest.pack.PackFacts;
 import io.varve.manifest.pack.PackIndex;
 import io.varve.manifest.pack.PackReader;
 import io.varve.manifest.pack.PackWriter;
@@ -13,6 +14,7 @@ import io.varve.objectstore.PutMode;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -30,7 +32,12 @@ import org.slf4j.LoggerFactory;
 ///
 /// A journal also ends before the barrier of a tick, so that a restore can stop exactly there.
 ///
+/// Large sections go into direct segments ([DirectRule]), which are put before the journal. When
+/// that fails, or the local log cannot be read again, the same entries become plain journals.
+///
 /// ```
+/// COLLECTING --due, with direct segments--> SENDING --all stored--> PUTTING
+///                                           SENDING --given up--> COLLECTING
 /// COLLECTING --due--> PUTTING --stored--> COLLECTING
 ///                     PUTTING --refused--> COLLECTING
 ///                     PUTTING --already there, outcome unknown--> READING --absent--> PUTTING
@@ -46,6 +53,12 @@ final class Journaler implements Stepper {
     /// A journal may have so much also when other shards hold all memory for journals.
     private static final int BYTES_ALWAYS = 256 << 10;
 
+    /// Read in one step by a draft that holds no records.
+    private static final int PASSING_BYTES = 4 << 20;
+
+    /// Failures after which a draft gives way to plain journals.
+    private static final int FAILURES_MAX = 3;
+
     /// Flushes that wait at once; more are refused.
     static final int FLUSHES_MAX = 10_000;
 
@@ -53,6 +66,7 @@ final class Journaler implements Stepper {
 
     private enum State {
         COLLECTING,
+        SENDING,
         PUTTING,
         READING,
         STOPPED
@@ -71,13 +85,22 @@ final class Journaler implements Stepper {
     private final ArchiveContext context;
     private final ShardSource source;
     private final ShardShadow shadow;
+    private final @Nullable DirectRule direct;
     private final Consumer<PackIndex> onJournal;
     private final ConcurrentLinkedQueue<Flush> flushes = new ConcurrentLinkedQueue<>();
     private final BarrierEnds barriers = new BarrierEnds();
     private State state = State.COLLECTING;
-    private boolean atBarrier;
 
-    /// Record bytes at which the draft is full.
+    /// The next frame belongs into the next journal.
+    private boolean atBorder;
+
+    /// Journals that begin below it have no direct segments.
+    private long plainUntilIndex;
+
+    private int failures;
+    private @Nullable DirectUploads uploads;
+
+    /// Record bytes that the draft may hold in memory.
     private long bytesMax;
 
     private volatile long contentEndIndex;
@@ -92,12 +115,15 @@ final class Journaler implements Stepper {
     private volatile long waitingSinceMs;
     private volatile @Nullable String stopReason;
 
+    /// @param direct null when all sections stay in their journals
     /// @param onJournal told of every journal that was taken in, on the stepping thread
     Journaler(
             ArchiveContext context,
             ShardSource source,
             ShardShadow shadow,
+            @Nullable DirectRule direct,
             Consumer<PackIndex> onJournal) {
+        this.direct = direct;
         this.context = context;
         this.source = source;
         this.shadow = shadow;
@@ -107,7 +133,8 @@ final class Journaler implements Stepper {
     }
 
     private JournalDraft newDraft() {
-        return new JournalDraft(shadow, source.shard().isMetadata());
+        boolean plain = shadow.position().endIndex() < plainUntilIndex;
+        return new JournalDraft(shadow, source.shard().isMetadata(), plain ? null : direct);
     }
 
     @Override
@@ -123,12 +150,17 @@ final class Journaler implements Stepper {
         StepResult result =
                 switch (state) {
                     case COLLECTING -> collect();
+                    case SENDING -> send();
                     case PUTTING -> put();
                     case READING -> read();
                     case STOPPED -> new StepResult.Stopped(String.valueOf(stopReason));
                 };
-        context.journalMemory().hold(this, source, state == State.STOPPED ? 0 : draft.bytes());
+        context.journalMemory().hold(this, source, state == State.STOPPED ? 0 : heldBytes());
         return result;
+    }
+
+    private long heldBytes() {
+        return draft.isInLog() ? 0 : draft.bytes();
     }
 
     private StepResult collect() {
@@ -136,7 +168,7 @@ final class Journaler implements Stepper {
             asleep = true; // before it looks: what is committed behind its back wakes it
             int setting = context.settings().journals().bytes();
             long free = Math.min(setting, context.journalMemory().freeBytes());
-            bytesMax = Math.min(setting, Math.max(BYTES_ALWAYS, draft.bytes() + free));
+            bytesMax = Math.min(setting, Math.max(BYTES_ALWAYS, heldBytes() + free));
             boolean more = takeFrames();
             contentEndIndex = draft.contentEndIndex();
             if (more || draft.hasContent()) {
@@ -148,8 +180,7 @@ final class Journaler implements Stepper {
                             ? Math.min(draft.firstContentMs(), draft.firstContentFrameMs())
                             : 0;
             if (isDue(now) && !(more && flushWaits() && hasRoom())) {
-                pack = draft.finish(context.clusterId(), source.shard(), context.writer(), now);
-                become(State.PUTTING);
+                finishDraft(now);
                 return new StepResult.Progressed();
             }
             settleFlushes();
@@ -160,21 +191,45 @@ final class Journaler implements Stepper {
         }
     }
 
+    private void finishDraft(long now) throws IOException {
+        ArchiveSettings.Journals settings = context.settings().journals();
+        List<PackWriter.Detached> segments =
+                draft.detach(
+                        PackFacts.segment(
+                                context.clusterId(), source.shard(), context.writer(), now),
+                        context.random(),
+                        settings.wholeBytes());
+        if (draft.isInLog() && draft.insideBytes() > 2L * settings.bytes()) {
+            beginAgain(); // a restore may have to hold a journal in memory
+            return;
+        }
+        pack = draft.finish(context.clusterId(), source.shard(), context.writer(), now);
+        uploads = new DirectUploads(context, segments);
+        become(segments.isEmpty() ? State.PUTTING : State.SENDING);
+    }
+
     /// @return whether more frames are committed than were taken
     private boolean takeFrames() throws IOException {
-        atBarrier = false;
+        atBorder = false;
         long end = source.appliedEndIndex();
         long from = draft.endIndex();
-        int room = (int) Math.max(0, bytesMax - draft.bytes());
-        if (from >= end || room == 0) {
+        int room = from >= end ? 0 : room();
+        if (room == 0) {
             return false;
+        }
+        if (!draft.isInLog() && draft.bytes() >= bytesMax) {
+            draft.letGo(source);
         }
         List<CommittedFrame> frames = source.frames(from, Math.min(end, from + ENTRIES_MAX), room);
         long now = context.clock().millis();
         for (CommittedFrame frame : frames) {
+            if (draft.endsBefore(frame)) {
+                atBorder = true;
+                return false;
+            }
             if (frame.hasBarrier()) {
                 if (draft.hasContent()) {
-                    atBarrier = true;
+                    atBorder = true;
                     return false;
                 }
                 barriers.reached(frame.index(), draft.firstIndex());
@@ -190,7 +245,8 @@ final class Journaler implements Stepper {
         }
         ArchiveSettings.Journals settings = context.settings().journals();
         return source.shard().isMetadata()
-                || atBarrier
+                || atBorder
+                || draft.firstIndex() < plainUntilIndex
                 || !hasRoom()
                 || now - draft.firstContentMs() >= settings.intervalMs()
                 || flushWaits();
@@ -201,7 +257,22 @@ final class Journaler implements Stepper {
     }
 
     private boolean hasRoom() {
-        return draft.bytes() < bytesMax;
+        return room() > 0;
+    }
+
+    /// Record bytes to take next. A draft that has filled its memory goes on only if most of it is
+    /// on the way to direct segments.
+    private int room() {
+        if (!draft.isInLog() && draft.bytes() < bytesMax) {
+            return (int) (bytesMax - draft.bytes());
+        }
+        ArchiveSettings.Journals settings = context.settings().journals();
+        long staying = draft.stayingBytes(settings);
+        if (!draft.isInLog() && staying > draft.bytes() / 4) {
+            return 0;
+        }
+        long left = Math.min(settings.bytes() - staying, settings.wholeBytes() - draft.bytes());
+        return (int) Math.clamp(left, 0, Math.min(PASSING_BYTES, bytesMax));
     }
 
     private long idleMs(long now) {
@@ -221,7 +292,42 @@ final class Journaler implements Stepper {
         return wake;
     }
 
+    private StepResult send() {
+        try {
+            Objects.requireNonNull(uploads).finish();
+            become(State.PUTTING);
+            return new StepResult.Progressed();
+        } catch (ObjectStoreException | CorruptObjectException e) {
+            String what = "cannot put the segments of a journal: key=" + key();
+            if (!(e instanceof ObjectStoreException.Transient) || ++failures >= FAILURES_MAX) {
+                beginAgain();
+            }
+            return new StepResult.Failed(what, e);
+        }
+    }
+
+    /// Collects the same entries again, for plain journals from memory. Segments that were put stay
+    /// as orphans, unless the journal's put arrives late: then it counts like another leader's.
+    private void beginAgain() {
+        if (direct != null) {
+            plainUntilIndex = Math.max(plainUntilIndex, draft.endIndex());
+        }
+        dropDraft();
+    }
+
+    private void dropDraft() {
+        pack = null;
+        uploads = null;
+        failures = 0;
+        draft = newDraft();
+        become(State.COLLECTING);
+    }
+
     private StepResult put() {
+        if (draft.isInLog() && failures++ >= FAILURES_MAX) {
+            beginAgain();
+            return new StepResult.Progressed();
+        }
         PackWriter.Written written = requirePack();
         String key = key();
         try {
@@ -234,9 +340,7 @@ final class Journaler implements Stepper {
             return new StepResult.Failed("outcome of a journal's put is unknown: key=" + key, e);
         } catch (ObjectStoreException.Denied e) {
             // also when a batch in memory is damaged: the next draft may have it from the disk
-            pack = null;
-            draft = newDraft();
-            become(State.COLLECTING);
+            beginAgain();
             return new StepResult.Failed("a journal was refused: key=" + key, e);
         } catch (ObjectStoreException e) {
             return new StepResult.Failed("cannot put a journal: key=" + key, e);
@@ -293,9 +397,7 @@ final class Journaler implements Stepper {
 
     private StepResult taken(PackIndex index) {
         lastJournaledAtMs = context.clock().millis();
-        pack = null;
-        draft = newDraft();
-        become(State.COLLECTING);
+        dropDraft();
         barriers.passed(draft.firstIndex());
         onJournal.accept(index);
         settleFlushes();

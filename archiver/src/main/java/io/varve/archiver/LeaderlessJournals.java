@@ -68,7 +68,8 @@ public final class LeaderlessJournals implements Stepper {
         try {
             return switch (ShadowOpening.open(context, source, _ -> {})) {
                 case ShadowOpening.Opened.Ready ready -> {
-                    Journaler opened = new Journaler(context, source, ready.shadow(), _ -> {});
+                    Journaler opened =
+                            new Journaler(context, source, ready.shadow(), null, _ -> {});
                     shipped = opened.flush(source.appliedEndIndex());
                     journaler = opened;
                     yield new StepResult.Finished();

@@ -4,10 +4,13 @@ package io.varve.archiver;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.batch.BatchHeader;
 import io.varve.manifest.batch.Batches;
+import io.varve.manifest.pack.PackSection;
 import io.varve.objectstore.BodyBlocks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -35,11 +38,47 @@ final class LogBlocks implements BodyBlocks {
     /// @param endOffset of a batch
     /// @param bytes of all batches
     LogBlocks(ShardSource log, PartitionId partition, long baseOffset, long endOffset, long bytes) {
-        this.room = ByteBuffer.allocateDirect((int) Math.min(PIECE_BYTES, bytes));
+        this(log, partition, baseOffset, endOffset, roomFor(bytes));
+    }
+
+    private LogBlocks(
+            ShardSource log,
+            PartitionId partition,
+            long baseOffset,
+            long endOffset,
+            ByteBuffer room) {
+        this.room = room;
         this.log = log;
         this.partition = partition;
         this.offset = baseOffset;
         this.endOffset = endOffset;
+    }
+
+    private static ByteBuffer roomFor(long bytes) {
+        return ByteBuffer.allocateDirect((int) Math.min(PIECE_BYTES, bytes));
+    }
+
+    /// The batches of sections, one section after another.
+    static BodyBlocks of(ShardSource log, List<PackSection> sections) {
+        ByteBuffer room = roomFor(sections.stream().mapToLong(PackSection::length).max().orElse(0));
+        Deque<LogBlocks> left = new ArrayDeque<>();
+        sections.forEach(section ->
+                left.add(
+                        new LogBlocks(
+                                log,
+                                section.partition(),
+                                section.baseOffset(),
+                                section.endOffset(),
+                                room)));
+        return () -> {
+            for (; !left.isEmpty(); left.remove()) {
+                ByteBuffer block = left.element().next();
+                if (block.hasRemaining()) {
+                    return block;
+                }
+            }
+            return ByteBuffer.allocate(0);
+        };
     }
 
     @Override

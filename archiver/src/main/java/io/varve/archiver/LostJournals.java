@@ -102,7 +102,7 @@ final class LostJournals {
     }
 
     private void write(long untilIndex) throws IOException {
-        JournalDraft draft = new JournalDraft(shadow, source.shard().isMetadata());
+        JournalDraft draft = new JournalDraft(shadow, source.shard().isMetadata(), null);
         int bytesMax = context.settings().journals().bytes();
         while (draft.endIndex() < untilIndex && draft.bytes() < bytesMax) {
             long from = draft.endIndex();

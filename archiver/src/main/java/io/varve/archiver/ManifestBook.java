@@ -64,6 +64,7 @@ final class ManifestBook {
     private final ShardShadow shadow;
     private final StoreClock storeClock;
     private final SegmentedRanges segmented;
+    private final WaitingSegments waiting;
     private final Set<PartitionId> claimed = ConcurrentHashMap.newKeySet();
     private final Map<PartitionId, Standing> standings = new ConcurrentHashMap<>();
     private final ReentrantLock lock = new ReentrantLock();
@@ -119,6 +120,7 @@ final class ManifestBook {
             ArchiveContext context, ShardSource source, ShardShadow shadow, StoreClock storeClock) {
         this.context = context;
         this.shadow = shadow;
+        this.waiting = shadow.waiting();
         this.storeClock = storeClock;
         this.segmented = new SegmentedRanges(source.shard().generation());
         this.rank =
@@ -258,10 +260,15 @@ final class ManifestBook {
     }
 
     /// Commits the next version: these changes, and with them what is due anyway (old versions,
-    /// objects that are gone). The caller has claimed the partition.
+    /// objects that are gone, direct segments below the log start). The caller has claimed the
+    /// partition.
     CommitResult commit(PartitionManifest before, List<ManifestDelta> deltas)
             throws ObjectStoreException {
-        List<ManifestDelta> all = new ArrayList<>(deltas);
+        List<ManifestDelta> all = new ArrayList<>();
+        if (!deltas.isEmpty() && deltas.getFirst() instanceof ManifestDelta.MoveLogStart move) {
+            all.addAll(waiting.deletedRows(before, move.logStart()));
+        }
+        all.addAll(deltas);
         oldVersion(before).ifPresent(old -> all.add(new ManifestDelta.Doom(List.of(old))));
         Set<String> dropped = goneOf(before.id());
         dropped.retainAll(doomedKeys(before));
@@ -389,6 +396,9 @@ final class ManifestBook {
     /// A reader of an old version may come behind the writer of a newer one.
     private void keep(PartitionManifest manifest) {
         segmented.see(manifest);
+        if (manifest.generation() == rank.generation()) {
+            waiting.passed(manifest.id(), manifest.archivedEnd());
+        }
         lock.lock();
         try {
             Standing known = standings.get(manifest.id());
@@ -511,6 +521,7 @@ final class ManifestBook {
             rowsKept = kept.values().stream().mapToLong(ManifestBook::rows).sum();
             standings.keySet().retainAll(open);
             segmented.retain(open);
+            waiting.retain(open);
             unknown.keySet().retainAll(open);
         } finally {
             lock.unlock();
@@ -521,6 +532,11 @@ final class ManifestBook {
         Set<String> keys = new HashSet<>();
         allDoomed(manifest).forEach(object -> keys.add(object.key()));
         return keys;
+    }
+
+    /// Whether the next version would doom direct segments that no version has named.
+    boolean hasDeletedDirect(HotPartition hot) {
+        return waiting.anyEndsBy(hot.id(), hot.logStart());
     }
 
     /// Whether segments hold or once held all records of a journal's section. In doubt, false.

@@ -19,7 +19,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /// Which sections of a doomed journal only that journal has, although their topic's restore window
-/// may need them. In doubt a section is needed. One for each round. Owner: the thinner.
+/// may need them. In doubt a section is needed. A direct one is not: its segment stays for the
+/// window. One for each round. Owner: the thinner.
 final class NeededSections {
     private final ArchiveContext context;
     private final ShardSource source;
@@ -56,7 +57,10 @@ final class NeededSections {
     List<PackSection> among(PackIndex journal) throws ObjectStoreException {
         List<PackSection> needed = new ArrayList<>();
         for (PackSection section : journal.sections()) {
-            if (section.hasRecords() && isInWindow(section.partition()) && !wasSegmented(section)) {
+            if (section.hasRecords()
+                    && !section.isDirect()
+                    && isInWindow(section.partition())
+                    && !wasSegmented(section)) {
                 needed.add(section);
             }
         }

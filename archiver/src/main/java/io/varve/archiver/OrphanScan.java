@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds segment objects and pages of one partition that its manifest does not name, a listing at a
 /// time; also manifest versions that a restore has left out. Listings come in the order of offsets,
-/// so the manifest's pages are read one after another, each once, and only one is in memory. Owner:
-/// the orphan finder.
+/// so the manifest's pages are read one after another, each once, and only one is in memory. A
+/// direct segment counts as named until the manifest has passed it. Owner: the orphan finder.
 final class OrphanScan {
     /// Most orphans of one scan: their rows must fit in a manifest.
     static final int ORPHANS_MAX = 64;
@@ -66,7 +66,8 @@ final class OrphanScan {
             }
             return switch (BucketKeys.parse(key)) {
                 case ObjectName.Segment name ->
-                        isDoomedWithPage(name.baseOffset())
+                        mayWait(name)
+                                || isDoomedWithPage(name.baseOffset())
                                 || namedAround(name.baseOffset()).contains(key);
                 case ObjectName.Page name ->
                         manifest.pages().stream().anyMatch(page -> key.equals(keyOf(page)))
@@ -76,6 +77,19 @@ final class OrphanScan {
                         !ancestry.leavesOut(manifest.id(), name.generation(), name.version());
                 default -> true;
             };
+        }
+
+        /// Whether it is a direct segment that a journal may still be asked for. Journals of older
+        /// generations count only up to where the restore ended the partition.
+        boolean mayWait(ObjectName.Segment name) {
+            long neededEnd = name.endOffset();
+            for (Ancestry.Start start : ancestry.startsOf(manifest.id())) {
+                if (start.generation() == manifest.generation()
+                        && name.generation() < start.generation()) {
+                    neededEnd = Math.min(neededEnd, start.row().endOffset());
+                }
+            }
+            return name.isDirect() && manifest.archivedEnd() < neededEnd;
         }
 
         private String keyOf(PageRef page) {

@@ -75,11 +75,12 @@ final class PackVerification {
         return whole;
     }
 
-    /// In the order of their bytes, without a gap.
+    /// In the order of their bytes, without a gap. A direct segment was verified before its journal
+    /// was put.
     private static List<Chunk> chunksOf(PackIndex index) {
         List<Chunk> chunks = new ArrayList<>();
         for (PackSection section : index.sections()) {
-            for (int number = 0; number < section.chunkCount(); number++) {
+            for (int number = 0; !section.isDirect() && number < section.chunkCount(); number++) {
                 chunks.add(new Chunk(section, number));
             }
         }

@@ -241,6 +241,7 @@ final class RetentionStepper implements Stepper {
         long waitedMs = now - aheadSinceMs.computeIfAbsent(hot.id(), id -> now);
         return hot.unarchivedBytes() > 0
                 && !policy.paused()
+                && !book.hasDeletedDirect(hot)
                 && waitedMs
                         <= policy.segmentAgeMs()
                                 + 2 * context.settings().cleaning().retentionCheckMs();

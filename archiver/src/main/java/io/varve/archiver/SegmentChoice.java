@@ -37,6 +37,7 @@ final class SegmentChoice {
     private final ShardShadow shadow;
     private final ManifestBook book;
     private final SegmentAges ages;
+    private final DirectRule direct;
     private final Map<PartitionId, Long> asked = new ConcurrentHashMap<>();
     private final Map<PartitionId, Long> leftAloneUntilMs = new ConcurrentHashMap<>();
     private final Set<PartitionId> notFromLog = ConcurrentHashMap.newKeySet();
@@ -56,11 +57,11 @@ final class SegmentChoice {
     ///   front. Where it starts there too, a manifest is only to be told to the shard
     /// @param notFromLog the last attempt failed on what the local log has
     record Due(
-            HotPartition hot,
-            long startOffset,
-            long endOffset,
-            long bytesMax,
-            boolean notFromLog) {}
+            HotPartition hot, long startOffset, long endOffset, long bytesMax, boolean notFromLog) {
+        Due until(long offset) {
+            return new Due(hot, startOffset, offset, bytesMax, notFromLog);
+        }
+    }
 
     SegmentChoice(
             ArchiveContext context,
@@ -68,7 +69,9 @@ final class SegmentChoice {
             ArchivePolicies policies,
             ShardShadow shadow,
             ManifestBook book,
-            CompactionChoice compactions) {
+            CompactionChoice compactions,
+            DirectRule direct) {
+        this.direct = direct;
         this.context = context;
         this.source = source;
         this.policies = policies;
@@ -207,6 +210,8 @@ final class SegmentChoice {
                         || (!policy.paused()
                                 && !policies.isOfCopy()
                                 && (waitingBytes(hot, start, end) >= bytesMax
+                                        || direct.lacksOnlyManifest(
+                                                hot, waitingBytes(hot, start, end))
                                         || hasManyTicks(end - start)
                                         || start < endsInOldJournals.getOrDefault(hot.id(), 0L)
                                         || ages.isOld(hot, policy, now)));

@@ -9,6 +9,7 @@ import io.varve.manifest.pack.PackIndex;
 import io.varve.manifest.pack.PackReader;
 import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.pack.SectionReader;
+import io.varve.objectstore.ObjectStoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -136,8 +137,20 @@ final class SegmentSource {
                         new SectionReader.Range(offset, endOffset, false),
                         Math.max(maxBytes, READ_BYTES_MIN));
         ByteBuffer batches = ByteBuffer.allocate(0);
-        while (!batches.hasRemaining() && reader.hasNext()) {
-            batches = reader.next();
+        try {
+            while (!batches.hasRemaining() && reader.hasNext()) {
+                batches = reader.next();
+            }
+        } catch (ObjectStoreException.NotFound e) {
+            if (section.isDirect()) {
+                throw new CorruptObjectException(
+                        "a journal names a missing segment: key="
+                                + section.objectKey(key)
+                                + ", journal="
+                                + key,
+                        e);
+            }
+            throw e;
         }
         return Batches.between(batches, offset, endOffset, maxBytes);
     }

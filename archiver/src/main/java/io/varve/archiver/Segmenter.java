@@ -34,11 +34,14 @@ import org.slf4j.LoggerFactory;
 /// never finds a manifest ahead of the journals, and a segment's index holds every aborted
 /// transaction that touches it.
 ///
+/// Records that are in a direct segment already are not written again: it is only looked at. One
+/// version names several of these, and the segments that were written for what lies between them.
+///
 /// ```
-/// CHOOSING --due--> READING --full or at the end--> UPLOADING --in the bucket, right--> COMMITTING
-///    ^                                                                        committed |      | superseded
-///    +<--applied-- TELLING <------------------------------------------------------------+      v
-///                     ^------------------all new entries seen----------------------------- ADOPTING
+/// CHOOSING --due--> PLANNING --a direct segment is next, and is there--> PLANNING
+///                   PLANNING --other records are next--> READING --> UPLOADING --> PLANNING
+///                   PLANNING --enough--> COMMITTING --committed--> TELLING --applied--> CHOOSING
+///                                        COMMITTING --superseded--> ADOPTING --all seen--> TELLING
 /// ```
 ///
 /// A name is used once: whatever was put and not committed stays behind as an orphan, which the
@@ -49,8 +52,12 @@ final class Segmenter implements Stepper {
     /// Another segmenter may need the temporary room for milliseconds only.
     private static final long ROOM_LOOK_MS = 100;
 
+    /// Rows that one version adds, about.
+    private static final int ADDITIONS_MAX = 128;
+
     private enum State {
         CHOOSING,
+        PLANNING,
         READING,
         UPLOADING,
         COMMITTING,
@@ -67,7 +74,12 @@ final class Segmenter implements Stepper {
     private final RestoredGap restoredGap;
     private final TemporaryRoom temporary;
     private final Deque<SegmentEntry> unseen = new ArrayDeque<>();
+    private final List<ManifestDelta.AddSegment> additions = new ArrayList<>();
     private State state = State.CHOOSING;
+
+    /// Where the segment in progress ends at the latest.
+    private long untilOffset;
+
     private SegmentChoice.@Nullable Due due;
     private @Nullable PartitionManifest manifest;
     private @Nullable SegmentDraft draft;
@@ -109,14 +121,10 @@ final class Segmenter implements Stepper {
         try {
             return switch (state) {
                 case CHOOSING -> choose();
-                case READING -> read(required(due), required(draft));
+                case PLANNING -> plan(required(due));
+                case READING -> read(required(due).until(untilOffset), required(draft));
                 case UPLOADING -> upload(required(upload));
-                case COMMITTING ->
-                        commit(
-                                required(due),
-                                new ManifestDelta.AddSegment(
-                                        required(entry),
-                                        required(written).index().sections().getFirst().epochs()));
+                case COMMITTING -> commit(required(due), additions);
                 case ADOPTING -> adopt(required(due), required(manifest));
                 case TELLING -> tell(required(due), required(manifest));
             };
@@ -175,9 +183,76 @@ final class Segmenter implements Stepper {
             return adoptFrom(next.hot(), current);
         }
         manifest = current;
-        draft =
-                new SegmentDraft(
-                        source, next.hot().id(), next.hot().topicName(), next.startOffset());
+        if (mayHaveDirect(next.hot())) {
+            become(State.PLANNING);
+            return new StepResult.Progressed();
+        }
+        return beginSegment(next, next.startOffset(), next.endOffset());
+    }
+
+    private boolean mayHaveDirect(HotPartition hot) {
+        return isWorthLearning(hot) || shadow.waiting().anyEndsBy(hot.id(), Long.MAX_VALUE);
+    }
+
+    /// A new leader knows the journals before its checkpoint by name only.
+    private boolean isWorthLearning(HotPartition hot) {
+        long directBytes = context.settings().journals().directBytes();
+        return directBytes > 0
+                && hot.manifest().exists()
+                && hot.unarchivedBytes() >= directBytes
+                && !shadow.unknownJournals().isEmpty();
+    }
+
+    private StepResult plan(SegmentChoice.Due next) throws ObjectStoreException {
+        HotPartition hot = next.hot();
+        if (isWorthLearning(hot) && ShadowOpening.learn(context, shadow, _ -> true)) {
+            return new StepResult.Progressed();
+        }
+        boolean isFirst = additions.isEmpty();
+        long offset = isFirst ? next.startOffset() : additions.getLast().entry().endOffset();
+        ManifestDelta.AddSegment direct =
+                shadow.waiting()
+                        .next(
+                                hot.id(),
+                                offset,
+                                isFirst && offset == hot.logStart(),
+                                next.endOffset())
+                        .orElse(null);
+        if (direct == null && isFirst) {
+            return beginSegment(next, offset, next.endOffset());
+        }
+        if (direct == null || additions.size() >= ADDITIONS_MAX) {
+            become(State.COMMITTING);
+        } else if (direct.entry().baseOffset() <= offset) {
+            takeDirect(next, direct);
+        } else if (isFirst || !next.notFromLog()) {
+            return beginSegment(next, offset, direct.entry().baseOffset());
+        } else {
+            become(State.COMMITTING);
+        }
+        return new StepResult.Progressed();
+    }
+
+    /// It was verified when it was put. If it is gone since, its records are written again.
+    private void takeDirect(SegmentChoice.Due next, ManifestDelta.AddSegment direct)
+            throws ObjectStoreException {
+        String key = key(next, direct.entry());
+        if (context.store()
+                .head(key)
+                .filter(there -> there.bytes() == direct.entry().bytes())
+                .isPresent()) {
+            additions.add(direct);
+        } else {
+            LOG.error(
+                    "a segment that a journal names is gone or has another size, writing it again: key={}",
+                    key);
+            shadow.waiting().lost(next.hot().id(), direct.entry());
+        }
+    }
+
+    private StepResult beginSegment(SegmentChoice.Due next, long offset, long endOffset) {
+        draft = new SegmentDraft(source, next.hot().id(), next.hot().topicName(), offset);
+        untilOffset = endOffset;
         become(State.READING);
         return new StepResult.Progressed();
     }
@@ -204,6 +279,10 @@ final class Segmenter implements Stepper {
     private StepResult read(SegmentChoice.Due next, SegmentDraft open) throws IOException {
         boolean readable = !(open.isOfLog() && next.notFromLog());
         if (readable && batches.addTo(open, next)) {
+            return new StepResult.Progressed();
+        }
+        if (open.isEmpty() && !additions.isEmpty()) {
+            become(State.COMMITTING); // what follows may fail, and gets a version of its own
             return new StepResult.Progressed();
         }
         if (open.isEmpty() && open.isOfLog()) {
@@ -240,7 +319,7 @@ final class Segmenter implements Stepper {
                                                 + next.startOffset()
                                                 + ", end="
                                                 + next.endOffset()));
-        return commit(next, new ManifestDelta.AddGap(gap));
+        return commit(next, List.of(new ManifestDelta.AddGap(gap)));
     }
 
     private SegmentEntry named(PartitionManifest current, PackIndex index) {
@@ -254,7 +333,14 @@ final class Segmenter implements Stepper {
 
     private StepResult upload(SegmentUpload running) throws ObjectStoreException {
         if (running.step()) {
-            become(State.COMMITTING);
+            SegmentEntry made = required(entry);
+            additions.add(
+                    new ManifestDelta.AddSegment(
+                            made, required(written).index().sections().getFirst().epochs()));
+            closeDraft();
+            boolean directFollows =
+                    made.endOffset() == untilOffset && untilOffset < required(due).endOffset();
+            become(directFollows ? State.PLANNING : State.COMMITTING);
         }
         return new StepResult.Progressed();
     }
@@ -288,7 +374,7 @@ final class Segmenter implements Stepper {
         }
     }
 
-    private StepResult commit(SegmentChoice.Due next, ManifestDelta addition)
+    private StepResult commit(SegmentChoice.Due next, List<? extends ManifestDelta> rows)
             throws ObjectStoreException {
         PartitionManifest before = required(manifest);
         List<ManifestDelta> deltas = new ArrayList<>();
@@ -297,7 +383,7 @@ final class Segmenter implements Stepper {
                     new ManifestDelta.MoveLogStart(
                             next.hot().logStart(), RetentionStepper.REASON, book.deleteAfterMs()));
         }
-        deltas.add(addition);
+        deltas.addAll(rows);
         switch (book.commit(before, deltas)) {
             case CommitResult.Committed ours -> {
                 closeDraft();
@@ -398,6 +484,7 @@ final class Segmenter implements Stepper {
         }
         due = null;
         manifest = null;
+        additions.clear();
         unseen.clear();
         verification = null;
         become(State.CHOOSING);

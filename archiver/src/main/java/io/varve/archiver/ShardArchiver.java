@@ -272,6 +272,12 @@ public final class ShardArchiver implements AutoCloseable {
         return open == null ? List.of() : open.scrubber().damaged();
     }
 
+    /// Record bytes in the direct segments of the journals that this leadership has taken in.
+    public long directBytes() {
+        ShardJobs.Open open = jobs.open();
+        return open == null ? 0 : open.shadow().directBytesTaken();
+    }
+
     /// How many segments were damaged or gone and were made again, in this leadership.
     public long repairedSegments() {
         ShardJobs.Open open = jobs.open();

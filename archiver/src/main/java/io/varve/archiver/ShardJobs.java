@@ -238,6 +238,8 @@ final class ShardJobs {
         }
         Retirement retirement = new Retirement(context, source.shard(), policies);
         ManifestBook book = new ManifestBook(retirement.hidden(), source, shadow, storeClock);
+        DirectRule direct =
+                new DirectRule(context.settings(), source, policies, book, shadow.waiting());
         Checkpointer checkpointer =
                 new Checkpointer(
                         retirement.hidden(),
@@ -248,7 +250,7 @@ final class ShardJobs {
                         topics::allWritten);
         CompactionChoice compactions = new CompactionChoice(context, book);
         SegmentChoice segments =
-                new SegmentChoice(context, source, policies, shadow, book, compactions);
+                new SegmentChoice(context, source, policies, shadow, book, compactions, direct);
         TemporaryRoom room =
                 new TemporaryRoom(temporary, context.settings().segments().reserveBytes());
         List<Segmenter> segmenters = new ArrayList<>();
@@ -263,6 +265,7 @@ final class ShardJobs {
                         context.forJournals(),
                         source,
                         shadow,
+                        context.settings().journals().directBytes() > 0 ? direct : null,
                         journal -> {
                             topics.onJournal(journal);
                             thinner.onJournal(journal);

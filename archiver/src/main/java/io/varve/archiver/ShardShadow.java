@@ -42,6 +42,7 @@ final class ShardShadow {
     private final String clusterId;
     private final ShardId shard;
     private final MetadataShadow metadata;
+    private final WaitingSegments waiting;
     private final ReentrantLock lock = new ReentrantLock();
 
     // all guarded by the lock
@@ -50,6 +51,7 @@ final class ShardShadow {
     private final Map<String, DoomedObject> doomed = new TreeMap<>();
     private int journalsTaken;
     private long journalBytesTaken;
+    private long directBytesTaken;
     private long lastFrameTimeMs;
 
     /// Where the newest journal ends.
@@ -64,7 +66,12 @@ final class ShardShadow {
         this.clusterId = clusterId;
         this.shard = shard;
         this.metadata = MetadataShadow.of(shard.isMetadata());
+        this.waiting = new WaitingSegments(shard.generation());
         this.walk = walk;
+    }
+
+    WaitingSegments waiting() {
+        return waiting;
     }
 
     /// The shard as a checkpoint that was read back whole knows it.
@@ -123,9 +130,25 @@ final class ShardShadow {
             journals.add(sharing(JournalCover.of(ref, index, verified)));
             journalsTaken++;
             journalBytesTaken += ref.bytes();
+            directBytesTaken +=
+                    index.sections().stream()
+                            .filter(PackSection::isDirect)
+                            .mapToLong(PackSection::length)
+                            .sum();
+            noteDirect(index);
             lastFrameTimeMs = Math.max(lastFrameTimeMs, frameTimeMs);
         } finally {
             lock.unlock();
+        }
+    }
+
+    /// Under the lock.
+    private void noteDirect(PackIndex journal) {
+        for (PackSection section : journal.sections()) {
+            PartitionLedger ledger = walk.partitions().get(section.partition());
+            if (ledger != null && section.isDirect()) {
+                waiting.see(section);
+            }
         }
     }
 
@@ -229,7 +252,12 @@ final class ShardShadow {
 
     /// What the index of a journal says that a checkpoint named.
     void learn(JournalRef ref, PackIndex index) {
-        replaceJournal(ref, cover -> sharing(cover.withIndex(index)));
+        replaceJournal(
+                ref,
+                cover -> {
+                    noteDirect(index);
+                    return sharing(cover.withIndex(index));
+                });
     }
 
     /// A journal that a checkpoint named cannot be read. It may have held any record that is
@@ -269,6 +297,11 @@ final class ShardShadow {
     /// The size of those journals.
     long journalBytesTaken() {
         return locked(() -> journalBytesTaken);
+    }
+
+    /// Record bytes in the direct segments of those journals.
+    long directBytesTaken() {
+        return locked(() -> directBytesTaken);
     }
 
     /// How many journals and doomed objects a checkpoint would name now.
@@ -408,12 +441,13 @@ final class ShardShadow {
         }
     }
 
-    /// Bytes of journals that are in the bucket, the doomed ones included, and of doomed
-    /// checkpoints.
+    /// Bytes of journals that are in the bucket, the doomed ones included, of direct segments that
+    /// wait, and of doomed checkpoints.
     long storedBytes() {
         return locked(() ->
                 journals.stream().mapToLong(cover -> cover.ref().bytes()).sum()
-                        + doomed.values().stream().mapToLong(DoomedObject::bytes).sum());
+                        + doomed.values().stream().mapToLong(DoomedObject::bytes).sum())
+                + waiting.bytes();
     }
 
     List<ClosedPartition> closedPartitions() {

@@ -107,7 +107,8 @@ final class ClusterSimulation {
         }
     }
 
-    ClusterSimulation(long seed, long windowMs, Path temporary) throws ObjectStoreException {
+    ClusterSimulation(long seed, long windowMs, ArchiveSettings.Journals journals, Path temporary)
+            throws ObjectStoreException {
         this.windowMs = windowMs;
         this.random = new SplittableRandom(seed);
         this.faults = new Faults(random.split());
@@ -119,6 +120,7 @@ final class ClusterSimulation {
                         "simulation",
                         temporary,
                         ArchiveSettings.defaults()
+                                .withJournals(journals)
                                 .withVerification(StoreVerification.ofProbe(seed % 2 == 0)),
                         clock,
                         random.split());
@@ -172,6 +174,9 @@ final class ClusterSimulation {
     /// @return what, for the message of a failure
     String event() {
         PartitionId id = anyPartition();
+        if (context.settings().journals().directBytes() > 0 && random.nextInt(6) == 0) {
+            return burst(id);
+        }
         return switch (random.nextInt(24)) {
             case 0, 1, 2, 3, 4, 5, 6 -> append(id);
             case 7, 8 -> transaction(id);
@@ -187,6 +192,29 @@ final class ClusterSimulation {
             case 22 -> freeLocal(id);
             default -> random.nextInt(3) == 0 ? deleteTopic() : createTopic();
         };
+    }
+
+    /// The journaler gets some way with a burst of records, and then something comes between.
+    private String burst(@Nullable PartitionId id) {
+        append(id);
+        append(id);
+        Stepper journaler = data.jobs.stepper("journaler");
+        for (int steps = 2 + random.nextInt(5); steps > 0; steps--) {
+            journaler.step();
+            clock.advanceMs(5_000);
+        }
+        return "burst, "
+                + switch (random.nextInt(4)) {
+                    case 0 -> {
+                        data.changeLeader();
+                        yield "leader changes";
+                    }
+                    case 1 -> deleteRecords(id);
+                    default -> {
+                        data.settle();
+                        yield "settled";
+                    }
+                };
     }
 
     private String append(@Nullable PartitionId id) {

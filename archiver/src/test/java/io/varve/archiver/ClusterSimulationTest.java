@@ -17,7 +17,12 @@ class ClusterSimulationTest {
     private static final int SEEDS = 10;
     private static final int EVENTS = 60;
 
+    private static final ArchiveSettings.Journals PLAIN =
+            new ArchiveSettings.Journals(5_000, 16 << 20, 250);
+
     @TempDir Path temporary;
+
+    private final DirectCensus census = new DirectCensus();
 
     @Test
     void whateverHappensNothingAcknowledgedIsLostAndTheBucketRestoresIt() throws Exception {
@@ -26,8 +31,27 @@ class ClusterSimulationTest {
         long first = FirstSeed.get();
         System.out.println("lives of the seeds " + first + " to " + (first + seeds - 1));
         for (long seed = first; seed < first + seeds; seed++) {
-            live(seed, seed % 3 == 0 ? 0 : (seed % 3) * 10 * 3_600_000);
+            live(seed);
         }
+        System.out.println(census);
+    }
+
+    @Test
+    void directSegmentsAreAdoptedOrCollected() throws Exception {
+        for (long seed : new long[] {6, 7, 8, 9}) {
+            live(seed);
+        }
+        census.assertBothEndsOccurred();
+    }
+
+    /// Four of five lives have direct segments; in half of those, journals outgrow their memory.
+    private void live(long seed) throws Exception {
+        ArchiveSettings.Journals journals =
+                seed % 5 == 0
+                        ? PLAIN
+                        : new ArchiveSettings.Journals(
+                                5_000, seed % 5 < 3 ? 2_000 : 16 << 20, 250, 600);
+        live(seed, seed % 3 == 0 ? 0 : (seed % 3) * 10 * 3_600_000, journals);
     }
 
     @Test
@@ -44,11 +68,13 @@ class ClusterSimulationTest {
                     375989189L,
                     1722L
                 }) {
-            live(seed, 0);
+            live(seed, 0, PLAIN);
         }
     }
 
-    private void live(long seed, long windowMs) throws Exception {
+    private void live(long seed, long windowMs, ArchiveSettings.Journals journals)
+            throws Exception {
+        census.begin();
         String at = "start";
         int event = 0;
         try {
@@ -56,12 +82,14 @@ class ClusterSimulationTest {
                     new ClusterSimulation(
                             seed,
                             windowMs,
+                            journals,
                             Files.createDirectories(temporary.resolve(Long.toString(seed))));
             for (int life = 0; life < 3; life++) {
                 for (int i = 0; i < EVENTS; i++) {
                     event++;
                     at = cluster.event();
                     if (event % 4 == 0) {
+                        census.look(cluster.truth);
                         cluster.checkNames();
                     }
                 }

@@ -430,7 +430,7 @@ class JournalerTest {
     }
 
     private Journaler journaler(Leader leader, ShardShadow shadow) {
-        return new Journaler(context, leader, shadow, index -> {});
+        return new Journaler(context, leader, shadow, null, index -> {});
     }
 
     private ArchiveContext with(ArchiveSettings settings) {

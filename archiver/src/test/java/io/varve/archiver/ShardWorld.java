@@ -47,6 +47,7 @@ final class ShardWorld {
     Policy policy =
             new Policy(OptionalLong.empty(), OptionalLong.empty(), 1 << 20, 3_600_000, false, true);
     boolean restoresToTicks;
+    boolean allReadDirectSegments = true;
     final AtomicReference<RestoreWindow> window;
     Leader leader;
     ShardJobs jobs;
@@ -103,6 +104,11 @@ final class ShardWorld {
                     @Override
                     public boolean restoresToTicks() {
                         return restoresToTicks;
+                    }
+
+                    @Override
+                    public boolean allReadDirectSegments() {
+                        return allReadDirectSegments;
                     }
 
                     @Override

@@ -39,6 +39,8 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Goal: every tick of the window gives what was written until then, although its journals were
 /// thinned; also over a restore to one of them, which leaves segments cut in the middle. Method:
@@ -58,6 +60,8 @@ class ThinnedLivesTest {
     private long producerId;
     private long thinnedParts;
     private boolean leaderWasReplaced;
+    private long directBytes;
+    private final DirectCensus census = new DirectCensus();
 
     @Test
     void everyTickReadsAsItWasWrittenInLivesThatOnceFailed() throws Exception {
@@ -68,8 +72,17 @@ class ThinnedLivesTest {
     }
 
     @Test
+    void soItDoesWithDirectSegments() throws Exception {
+        directBytes = 1_000;
+        lives(1, 1);
+        census.assertBothEndsOccurred();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1_000})
     @Tag("long")
-    void soItDoesInRandomLives() throws Exception {
+    void soItDoesInRandomLives(long directFromBytes) throws Exception {
+        directBytes = directFromBytes;
         lives(
                 FirstSeed.get(),
                 Long.getLong("sim.seeds", Long.getLong("sim.seed") == null ? 10 : 1));
@@ -103,11 +116,16 @@ class ThinnedLivesTest {
                 new TickedCluster(
                         Files.createDirectories(temporary.resolve(Long.toString(seed))),
                         TickedCluster.settings()
+                                .withJournals(
+                                        TickedCluster.settings()
+                                                .journals()
+                                                .withDirectBytes(directBytes))
                                 .withVerification(StoreVerification.ofProbe(seed % 2 == 0)),
                         WINDOW_MS,
                         seed,
                         store -> new FaultyObjectStore(store, faults, _ -> {}));
         ticks.clear();
+        census.begin();
         named = 0;
         leaderWasReplaced = false;
         IntStream.range(0, 4).forEach(_ -> createTopic());
@@ -120,11 +138,14 @@ class ThinnedLivesTest {
         audit();
     }
 
-    /// A leader that is replaced leaves what it was writing.
+    /// A leader that is replaced leaves what it was writing, and so does a journal that is given
+    /// up.
     private void audit() throws Exception {
         assertThat(Audit.run(cluster.truth, AuditOptions.of(AuditLevel.BYTES)).findings())
                 .filteredOn(AuditFinding::isBad)
-                .allMatch(finding -> finding.kind() == Finding.Kind.ORPHAN && leaderWasReplaced);
+                .allMatch(finding ->
+                        finding.kind() == Finding.Kind.ORPHAN
+                                && (leaderWasReplaced || directBytes > 0));
     }
 
     private void events() throws Exception {
@@ -230,6 +251,9 @@ class ThinnedLivesTest {
             check(ticks.remove());
         }
         cluster.pass(ms);
+        if (directBytes > 0) {
+            census.look(cluster.truth);
+        }
     }
 
     private Taken anyTick() {

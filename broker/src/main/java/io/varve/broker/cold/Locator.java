@@ -4,6 +4,7 @@ package io.varve.broker.cold;
 import io.varve.broker.state.PartitionView;
 import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.PartitionId;
+import io.varve.manifest.pack.DirectSegment;
 import io.varve.manifest.pack.PackIndex;
 import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.partition.PartitionManifest;
@@ -131,15 +132,23 @@ final class Locator {
         }
         PackRef pack = piece.get().pack();
         Optional<PackIndex> index = source.journal(partition, pack);
-        return index.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        new Place.InSection(
-                                pack,
-                                section(pack, index.get(), partition.id()),
-                                offset,
-                                Math.min(piece.get().endOffset(), partition.highWatermark()),
-                                false));
+        if (index.isEmpty()) {
+            return Optional.empty();
+        }
+        PackSection section = section(pack, index.get(), partition.id());
+        DirectSegment direct = section.direct();
+        return Optional.of(
+                new Place.InSection(
+                        direct == null
+                                ? pack
+                                : new PackRef(
+                                        section.objectKey(pack.key()),
+                                        direct.bytes(),
+                                        direct.indexCrc()),
+                        section,
+                        offset,
+                        Math.min(piece.get().endOffset(), partition.highWatermark()),
+                        false));
     }
 
     /// Offsets are dense but for those that a restore left out: between the restored end and the

@@ -100,6 +100,7 @@ public record BrokerConfig(
             String bucketUrl,
             long intervalMs,
             long journalBytes,
+            long directBytes,
             long segmentBytes,
             long segmentAgeMs,
             long deleteGraceMs,

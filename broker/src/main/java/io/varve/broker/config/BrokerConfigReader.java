@@ -143,6 +143,7 @@ final class BrokerConfigReader {
                 bucket,
                 values.number(BrokerKeys.ARCHIVE_INTERVAL),
                 values.number(BrokerKeys.ARCHIVE_JOURNAL_BYTES),
+                values.number(BrokerKeys.ARCHIVE_DIRECT_BYTES),
                 Math.min(
                         TopicConfigs.SEGMENT_BYTES_MAX,
                         values.number(BrokerKeys.ARCHIVE_SEGMENT_BYTES)),

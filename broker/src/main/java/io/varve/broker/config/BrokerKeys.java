@@ -55,6 +55,7 @@ public final class BrokerKeys {
     static final String ARCHIVE_BUCKET = "archive.bucket";
     static final String ARCHIVE_INTERVAL = "archive.interval.ms";
     static final String ARCHIVE_JOURNAL_BYTES = "archive.journal.bytes";
+    static final String ARCHIVE_DIRECT_BYTES = "archive.direct.bytes";
     static final String ARCHIVE_SEGMENT_BYTES = "archive.segment.bytes";
     static final String ARCHIVE_SEGMENT_AGE = "archive.segment.age.ms";
     static final String ARCHIVE_DELETE_GRACE = "archive.delete.grace.ms";
@@ -324,7 +325,15 @@ public final class BrokerKeys {
                 LONG,
                 16 * MIB,
                 Bounds.between(64 * 1024, 512 * MIB),
-                "A journal is written earlier when this much waits. More than 128 MiB counts as 128 MiB.");
+                "A journal is written earlier when this much waits, apart from what goes into segments at once. More than 128 MiB counts as 128 MiB.");
+        own(
+                keys,
+                WORKS,
+                ARCHIVE_DIRECT_BYTES,
+                LONG,
+                0L,
+                Bounds.between(0, 128 * MIB),
+                "When a partition has this much in one journal, its records go into a segment at once, and so to the bucket only once. 0 turns that off.");
         own(
                 keys,
                 WORKS,

@@ -46,6 +46,6 @@ public record BrokerIdentity(
                 raft,
                 rack,
                 advertised,
-                Set.of(ArchiveAckSupport.FEATURE));
+                Set.of(ArchiveAckSupport.FEATURE, DirectSegmentSupport.FEATURE));
     }
 }

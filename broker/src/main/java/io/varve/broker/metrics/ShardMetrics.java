@@ -148,6 +148,17 @@ final class ShardMetrics {
                                 .map(running -> (double) running.archiver().repairedSegments())
                                 .orElse(0.0),
                 "segments that were damaged or gone and were made again, in this leadership");
+        FunctionCounter.builder(
+                        "varve_archive_direct_bytes",
+                        shard,
+                        s ->
+                                s.archiving()
+                                        .running()
+                                        .map(running -> (double) running.archiver().directBytes())
+                                        .orElse(0.0))
+                .tag("shard", number)
+                .description("record bytes that went straight into segments")
+                .register(registry);
         compaction(
                 registry,
                 "varve_compaction_read_bytes",

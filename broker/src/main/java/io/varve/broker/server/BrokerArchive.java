@@ -69,7 +69,8 @@ final class BrokerArchive {
                         new ArchiveSettings.Journals(
                                 archive.intervalMs(),
                                 Math.toIntExact(archive.journalBytes()),
-                                Math.min(archive.intervalMs(), defaults.journals().pollMs())))
+                                Math.min(archive.intervalMs(), defaults.journals().pollMs()),
+                                archive.directBytes()))
                 .withSegments(
                         new ArchiveSettings.Segments(
                                 defaults.segments().bytesMax(),

@@ -7,6 +7,7 @@ import io.varve.archiver.ArchivePolicies.Policy;
 import io.varve.broker.config.BrokerConfig;
 import io.varve.broker.config.TopicPolicy;
 import io.varve.broker.metadata.ClusterMetadata;
+import io.varve.broker.metadata.DirectSegmentSupport;
 import io.varve.broker.metadata.TopicPolicies;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.metadata.RestoreWindow;
@@ -30,6 +31,11 @@ record TopicArchivePolicies(
     public boolean restoresToTicks() {
         MetadataImage image = metadata.image();
         return image.isEmpty() || Tick.of(image.configs()).isPresent();
+    }
+
+    @Override
+    public boolean allReadDirectSegments() {
+        return DirectSegmentSupport.isInAll(metadata.image());
     }
 
     @Override

@@ -20,7 +20,7 @@ import java.util.Optional;
 /// is asked for. Thread-safe.
 final class RowReads {
     /// Smaller batches are read with the whole row: a read for each of many would cost more.
-    private static final int SMALL_BATCH_BYTES = 16 << 10;
+    private static final int SMALL_BATCH_BYTES = 4 << 10;
 
     private final ShardLog log;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.manifest.checkpoint.JournalRef;
+import io.varve.manifest.pack.PackReader;
 import io.varve.manifest.state.AbortedTxn;
 import io.varve.objectstore.ByteRange;
 import io.varve.objectstore.ObjectBody;
@@ -112,6 +113,34 @@ class ColdReaderTest {
         for (long offset = 0; offset < log.end(); offset++) {
             checkRead(offset, 1 + random.nextInt(300_000));
         }
+    }
+
+    @Test
+    void directSegmentsAreReadBeforeAManifestNamesThem() throws IOException {
+        log.neighbourBytes = 1_000;
+        for (int bytes : new int[] {100_000, 5 * MIB, 50_000, 200_000}) {
+            long base = log.end();
+            log.append(bytes, 20_000);
+            log.direct = bytes != 50_000;
+            log.journal(base, log.end(), tier.journals(TieredLog.SHARD));
+        }
+        log.view.hotStart = log.end();
+
+        readAllFrom(0, 300_000);
+    }
+
+    @Test
+    void aMissingDirectSegmentIsAnErrorThatNamesIt() throws IOException {
+        log.direct = true;
+        log.append(10_000, 4_000);
+        String journal = log.journal(0, log.end(), tier.journals(TieredLog.SHARD)).key();
+        log.view.hotStart = log.end();
+        String key = PackReader.open(bucket, journal).sections().getFirst().objectKey(journal);
+        bucket.delete(List.of(key));
+
+        assertThat(failure(0))
+                .isInstanceOf(ColdReadException.MissingObject.class)
+                .hasMessageContaining(key);
     }
 
     @Test

@@ -65,6 +65,9 @@ public final class TieredLog {
     /// Bytes of another partition that each journal gets in front of ours.
     int neighbourBytes;
 
+    /// Whether journals only name a segment with our records.
+    boolean direct;
+
     public TieredLog(ObjectStore store, Random random) {
         this(store, random, CHUNK_BYTES, 0);
     }
@@ -268,6 +271,11 @@ public final class TieredLog {
                 break;
             }
             section.append(batches.get(i).bytes().duplicate());
+        }
+        if (direct) {
+            PackWriter.Detached segment =
+                    writer.detach(section, facts(PackKind.SEGMENT, 0, 0), random.nextLong());
+            store.put(segment.key(), segment.pack().body(), PutMode.IF_ABSENT);
         }
         long first = journalIndex;
         journalIndex += 10;

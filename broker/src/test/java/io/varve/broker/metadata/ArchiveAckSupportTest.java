@@ -9,7 +9,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/// `archive.before.ack` in a rolling upgrade.
+/// `archive.before.ack` and direct segments in a rolling upgrade.
 class ArchiveAckSupportTest extends ControllerWorld {
     private static final String KEY = "archive.before.ack";
     private static final NewTopic WAITING =
@@ -43,6 +43,18 @@ class ArchiveAckSupportTest extends ControllerWorld {
                 .isEqualTo(first.brokerEpoch());
         assertThat(metadata.image().cluster().broker(2).fenced()).isFalse();
         assertThat(alter(controller, "t", set)).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void directSegmentsWaitForTheLastBrokerAlsoWhileItIsFenced() {
+        Controller controller = started(1);
+        BrokerIdentity second = broker(2, 2);
+        join(controller.registerBroker(older(second)));
+        assertThat(DirectSegmentSupport.isInAll(metadata.image())).isFalse();
+
+        join(controller.registerBroker(second));
+
+        assertThat(DirectSegmentSupport.isInAll(metadata.image())).isTrue();
     }
 
     @Test

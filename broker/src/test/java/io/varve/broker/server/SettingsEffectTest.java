@@ -210,6 +210,7 @@ class SettingsEffectTest {
                                         Map.entry("archive.bucket", "mem:"),
                                         Map.entry("archive.interval.ms", "1001"),
                                         Map.entry("archive.journal.bytes", "100002"),
+                                        Map.entry("archive.direct.bytes", "100009"),
                                         Map.entry("archive.delete.grace.ms", "1003"),
                                         Map.entry("archive.topic.undelete.ms", "1004"),
                                         Map.entry("log.retention.check.interval.ms", "1005"),
@@ -227,6 +228,7 @@ class SettingsEffectTest {
 
         assertThat(settings.journals().intervalMs()).isEqualTo(1_001);
         assertThat(settings.journals().bytes()).isEqualTo(100_002);
+        assertThat(settings.journals().directBytes()).isEqualTo(100_009);
         assertThat(settings.cleaning().graceMs()).isEqualTo(1_003);
         assertThat(settings.cleaning().undeleteMs()).isEqualTo(1_004);
         assertThat(settings.cleaning().retentionCheckMs()).isEqualTo(1_005);

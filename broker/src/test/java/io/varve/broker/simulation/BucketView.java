@@ -27,9 +27,11 @@ import io.varve.objectstore.ObjectStoreException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -49,10 +51,15 @@ final class BucketView {
     /// When each object was seen to be named last.
     private final Map<String, Long> namedAtMs = new TreeMap<>();
 
+    /// This generation's direct segments that no manifest was seen to name.
+    private final Set<String> unadopted = new HashSet<>();
+
+    private final Tally tally;
     private final VirtualClock clock;
     private @Nullable ShardCheckpoint newest;
 
-    BucketView(ObjectStore bucket, ShardId shard, TrueLog truth, VirtualClock clock) {
+    BucketView(ObjectStore bucket, ShardId shard, TrueLog truth, VirtualClock clock, Tally tally) {
+        this.tally = tally;
         this.clock = clock;
         this.bucket = bucket;
         this.shard = shard;
@@ -70,12 +77,21 @@ final class BucketView {
         for (String key : sizes.keySet()) {
             if (!packs.containsKey(key) && isPack(key)) {
                 packs.put(key, read(key));
+                if (!shard.isMetadata()
+                        && BucketKeys.parse(key) instanceof ObjectName.Segment name
+                        && name.isDirect()) {
+                    unadopted.add(key);
+                    tally.count(Tally.What.DIRECT_SEGMENTS, 1);
+                }
             }
         }
         manifests.clear();
         for (Map.Entry<PartitionId, String> topic : topics.entrySet()) {
             lookAtManifest(topic.getKey(), topic.getValue());
         }
+        int waiting = unadopted.size();
+        unadopted.retainAll(sizes.keySet());
+        tally.count(Tally.What.DIRECT_SEGMENTS_COLLECTED_UNADOPTED, waiting - unadopted.size());
         nothingWentEarly();
     }
 
@@ -94,7 +110,9 @@ final class BucketView {
         return switch (BucketKeys.parse(key)) {
             case ObjectName.Journal journal -> named.contains(key) || key.startsWith(prefix());
             case ObjectName.RollUp rollUp -> named.contains(key);
-            case ObjectName.Segment segment -> true;
+            // a restore may have left out what an older generation put ahead of its journals
+            case ObjectName.Segment segment ->
+                    !segment.isDirect() || segment.generation() == shard.generation();
             default -> false;
         };
     }
@@ -106,7 +124,9 @@ final class BucketView {
     private PackIndex read(String key) throws ObjectStoreException {
         PackIndex index = PackReader.parse(ByteBuffer.wrap(WholeObjects.read(bucket, key)), key);
         for (PackSection section : index.sections()) {
-            if (section.hasRecords() && truth.parts().containsKey(section.partition())) {
+            if (section.hasRecords()
+                    && sizes.containsKey(section.objectKey(key))
+                    && truth.parts().containsKey(section.partition())) {
                 for (BatchHeader batch : Batches.in(PackReader.readSection(bucket, key, section))) {
                     batch.verify();
                     truth.check(section.partition(), batch, key);
@@ -156,6 +176,7 @@ final class BucketView {
                     .as("named by %s of %s", manifest.ref(), topic)
                     .containsEntry(key, entry.bytes());
             namedAtMs.put(key, clock.millis());
+            tally.count(Tally.What.DIRECT_SEGMENTS_ADOPTED, unadopted.remove(key) ? 1 : 0);
         }
     }
 
@@ -180,6 +201,7 @@ final class BucketView {
             PackIndex index = packs.get(key);
             Optional<PackSection> section = index == null ? Optional.empty() : index.section(id);
             if (section.isPresent()
+                    && sizes.containsKey(section.get().objectKey(key))
                     && section.get().baseOffset() <= offset
                     && offset < section.get().endOffset()) {
                 return section.get().endOffset();

@@ -3,6 +3,7 @@ package io.varve.broker.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.archiver.ArchiveSettings;
 import io.varve.broker.log.ShardCommand;
 import io.varve.broker.shard.LocalShard;
 import io.varve.broker.state.PartitionView;
@@ -69,6 +70,10 @@ final class ShardSimulation {
     ShardSimulation(long seed, Path temporary, Tally tally) throws ObjectStoreException {
         this.random = new SplittableRandom(seed);
         this.world = new SimulatedWorld(random.split(), temporary, tally);
+        if (seed % 3 != 0) { // direct segments; with little memory, they are read from the log
+            world.journals =
+                    new ArchiveSettings.Journals(5_000, seed % 3 == 1 ? 1_500 : 16 << 20, 250, 400);
+        }
         this.clients = new Clients(world, random.split());
         ClusterFiles.createIdentity(
                 world.bucket, new ClusterIdentity(1, SimulatedWorld.CLUSTER, world.clock.millis()));
@@ -128,7 +133,7 @@ final class ShardSimulation {
             case 35, 36, 37, 38 -> on("all start", shard -> shard.group.startAll());
             case 39 -> crashAll();
             case 40 -> ask();
-            case 41 -> deleteRecords();
+            case 41 -> random.nextBoolean() ? deleteRecords(false) : deleteWhatIsOnlyJournaled();
             case 42, 43, 44 -> freeLocal();
             case 45 -> storeComesAndGoes();
             case 46 -> fallBehind();
@@ -233,7 +238,18 @@ final class ShardSimulation {
         return "archived up to the end";
     }
 
-    private String deleteRecords() {
+    /// Its direct segments are never adopted.
+    private String deleteWhatIsOnlyJournaled() {
+        writeMuch();
+        data.group.pump();
+        data.settle();
+        world.clock.advanceMs(10_000);
+        data.settle();
+        data.processesMayBeGone();
+        return deleteRecords(true);
+    }
+
+    private String deleteRecords(boolean all) {
         List<SimulatedReplica> believers = believers();
         if (!believers.isEmpty()) {
             LocalShard shard = believers.getFirst().shard();
@@ -242,10 +258,12 @@ final class ShardSimulation {
                     .filter(view -> view.lastStableOffset() > view.logStart())
                     .ifPresent(view -> {
                         long start =
-                                view.logStart()
-                                        + 1
-                                        + random.nextLong(
-                                                view.lastStableOffset() - view.logStart());
+                                all
+                                        ? view.lastStableOffset()
+                                        : view.logStart()
+                                                + 1
+                                                + random.nextLong(
+                                                        view.lastStableOffset() - view.logStart());
                         data.deletionAsked(view.id(), start);
                         var ignored = shard.submit(new ShardCommand.MoveLogStart(view.id(), start));
                     });

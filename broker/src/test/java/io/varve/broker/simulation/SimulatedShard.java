@@ -51,7 +51,7 @@ final class SimulatedShard {
         this.world = world;
         this.random = random;
         this.truth = truth;
-        this.bucket = new BucketView(world.bucket, id, truth, world.clock);
+        this.bucket = new BucketView(world.bucket, id, truth, world.clock, world.tally);
         this.readers = new HeldReads(random.split());
         this.group =
                 new SimulatedGroup(

@@ -62,6 +62,9 @@ final class SimulatedWorld {
     final Tally tally;
     boolean diskIsFull;
 
+    /// Of machines that start from now on.
+    ArchiveSettings.Journals journals = new ArchiveSettings.Journals(5_000, 16 << 20, 250);
+
     SimulatedWorld(SplittableRandom random, Path temporary, Tally tally) {
         this.tally = tally;
         this.random = random;
@@ -88,6 +91,7 @@ final class SimulatedWorld {
                 "simulation",
                 temporary.resolve("machine-" + name),
                 ArchiveSettings.defaults()
+                        .withJournals(journals)
                         .withVerification(StoreVerification.ofProbe(name.hashCode() % 2 == 0)),
                 clock,
                 random.split());

@@ -23,6 +23,9 @@ final class Tally {
         FILES_FREED,
         READ_FROM_THE_BUCKET_ONLY,
         READ_FROM_LOCAL_DISK,
+        DIRECT_SEGMENTS,
+        DIRECT_SEGMENTS_ADOPTED,
+        DIRECT_SEGMENTS_COLLECTED_UNADOPTED,
         RESTORES
     }
 
