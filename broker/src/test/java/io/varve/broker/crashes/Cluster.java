@@ -29,6 +29,8 @@ final class Cluster implements AutoCloseable {
             Map.ofEntries(
                     Map.entry("archive.interval.ms", "150"),
                     Map.entry("archive.segment.age.ms", "1000"),
+                    // About two batches, so that direct sections and others alternate.
+                    Map.entry("archive.direct.bytes", "200"),
                     Map.entry("archive.delete.grace.ms", "500"),
                     Map.entry("archive.topic.undelete.ms", "2000"),
                     Map.entry("log.retention.check.interval.ms", "500"),

@@ -3,7 +3,9 @@ package io.varve.broker.crashes;
 
 import io.varve.manifest.batch.BatchHeader;
 import io.varve.manifest.key.BucketKeys;
+import io.varve.manifest.pack.DirectSegment;
 import io.varve.manifest.state.BatchFacts;
+import io.varve.recovery.content.JournalPart;
 
 /// The events that the test exists for, and that no step of its script brings about by itself.
 enum Event {
@@ -13,6 +15,8 @@ enum Event {
     TOPIC_GROWN_AND_DELETED,
     SEGMENT_DELETED,
     JOURNAL_DELETED,
+    DIRECT_SEGMENT_WAITS,
+    DIRECT_SEGMENT_ADOPTED,
     TRANSACTION_ABORTED,
     OLDER_PROTOCOL,
     COMMITTED_BY_A_RESTORE,
@@ -34,6 +38,18 @@ enum Event {
             case SEGMENT_DELETED -> deleted(restored, "/segments/");
             case JOURNAL_DELETED ->
                     deleted(restored, BucketKeys.shardsPrefix(restored.plan.source()));
+            case DIRECT_SEGMENT_WAITS ->
+                    restored.plan.partitions().stream()
+                            .flatMap(plan -> plan.journalParts().stream())
+                            .anyMatch(JournalPart::isDirect);
+            case DIRECT_SEGMENT_ADOPTED ->
+                    restored.plan.partitions().stream()
+                            .flatMap(plan -> plan.manifest().stream())
+                            .flatMap(manifest -> manifest.entries().stream())
+                            .anyMatch(row ->
+                                    !row.isBorrowed()
+                                            && row.madeForVersion()
+                                                    == DirectSegment.MADE_FOR_VERSION);
             case TRANSACTION_ABORTED ->
                     restored.plan.partitions().stream()
                             .anyMatch(plan -> !plan.state().aborted().isEmpty());

@@ -6,6 +6,7 @@ import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.recovery.RecoveryException;
+import io.varve.recovery.content.JournalPart;
 import io.varve.recovery.restore.RecoveryPlan;
 import io.varve.recovery.restore.RecoveryPlanner;
 import java.io.IOException;
@@ -53,7 +54,20 @@ final class Examination {
                 crash.asked().isPresent() ? "moments" : crash.isCopy() ? "copies" : "prefixes",
                 verdicts);
         restored.ifPresent(each -> missed.removeIf(event -> event.isShownBy(each)));
+        restored.ifPresent(this::countDirect);
         return restored;
+    }
+
+    private void countDirect(Restored restored) {
+        if (Event.DIRECT_SEGMENT_WAITS.isShownBy(restored)) {
+            counts.merge("with a direct segment that only a journal names", 1, Integer::sum);
+        }
+        if (restored.plan.shards().stream()
+                .flatMap(shard -> shard.journals().copied().values().stream())
+                .flatMap(List::stream)
+                .anyMatch(JournalPart::isDirect)) {
+            counts.merge("with one that a roll-up names", 1, Integer::sum);
+        }
     }
 
     private Optional<Restored> examine(Crash crash, Verdicts verdicts)

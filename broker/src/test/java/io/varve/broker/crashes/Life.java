@@ -2,11 +2,13 @@
 package io.varve.broker.crashes;
 
 import io.varve.manifest.encryption.BucketEncryption;
+import io.varve.manifest.key.BucketKeys;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,10 +32,14 @@ record Life(BucketHistory bucket, int first, ClientHistory told, Optional<Path> 
     }
 
     /// Everything is lost but a copy, which took each folder at some position in the given range.
+    /// Three in four take `topics/` last, as the docs advise; the others may lack direct segments.
     Crash copyBetween(int oldest, int newest, RandomGenerator random) {
         Map<String, Integer> positions = new TreeMap<>();
         for (BucketHistory.Change change : bucket.prefix(newest).changes()) {
             positions.computeIfAbsent(change.folder(), _ -> random.nextInt(oldest, newest + 1));
+        }
+        if (random.nextInt(4) > 0) {
+            positions.put(BucketKeys.TOPICS_PREFIX, Collections.max(positions.values()));
         }
         BucketHistory copy = bucket.copy(folder -> positions.getOrDefault(folder, 0));
         return new Crash(this, "copy " + positions, copy, oldest, newest);
