@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /// ```
 /// varve.properties   identity, written last when the directory is formatted
 /// .lock              held while a broker runs
-/// raft/              Raft's own log and metadata
+/// raft/              for each shard: Raft's term, vote and members, and the outline of its log
 /// shards/            one folder a shard: the shard log and the local checkpoint
 /// cache/             chunks of cold objects; may be wiped at any time
 /// documents/         copies of the bucket's documents: put back there when they are gone
@@ -169,9 +169,7 @@ public final class DataDirectory implements AutoCloseable {
             return Optional.empty();
         }
         try {
-            Properties properties = new Properties();
-            properties.load(new StringReader(Files.readString(file)));
-            return Optional.of(DirectoryIdentity.fromProperties(properties));
+            return Optional.of(DirectoryIdentity.fromProperties(identityFile()));
         } catch (IOException | IllegalArgumentException e) {
             throw new BrokerStartException(
                     "cannot read the directory's identity: file="
@@ -180,6 +178,21 @@ public final class DataDirectory implements AutoCloseable {
                             + e.getMessage()
                             + "; restore the file from a copy, or move the directory away and recover from the bucket",
                     e);
+        }
+    }
+
+    private Properties identityFile() throws IOException {
+        Properties properties = new Properties();
+        properties.load(new StringReader(Files.readString(root.resolve(IDENTITY_FILE))));
+        return properties;
+    }
+
+    /// Makes older versions refuse the directory. Call before Raft opens its groups: it replaces
+    /// their logs, and an older version would take them for empty.
+    void raiseFormat() throws IOException, BrokerStartException {
+        Optional<DirectoryIdentity> known = identity();
+        if (known.isPresent() && !DirectoryIdentity.hasNewestFormat(identityFile())) {
+            format(known.get());
         }
     }
 

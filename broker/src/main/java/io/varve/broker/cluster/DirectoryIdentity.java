@@ -25,7 +25,8 @@ public record DirectoryIdentity(
         String peerBits,
         boolean founder,
         List<ShardId> shards) {
-    private static final String FORMAT = "1";
+    /// In format 1, Ratis kept Raft's log in files of its own.
+    private static final List<String> FORMATS = List.of("1", "2");
 
     public DirectoryIdentity {
         shards = shards.stream().sorted(Comparator.naturalOrder()).toList();
@@ -74,7 +75,7 @@ public record DirectoryIdentity(
 
     Properties toProperties() {
         Properties properties = new Properties();
-        properties.setProperty("format", FORMAT);
+        properties.setProperty("format", FORMATS.getLast());
         properties.setProperty("cluster.id", clusterId);
         properties.setProperty("node.id", Integer.toString(nodeId));
         properties.setProperty("generation", Integer.toString(generation));
@@ -88,16 +89,20 @@ public record DirectoryIdentity(
         return properties;
     }
 
+    static boolean hasNewestFormat(Properties properties) {
+        return FORMATS.getLast().equals(properties.getProperty("format"));
+    }
+
     /// @throws IllegalArgumentException a property is missing or makes no sense; the message names
     ///   it
     static DirectoryIdentity fromProperties(Properties properties) {
         String format = required(properties, "format");
-        if (!format.equals(FORMAT)) {
+        if (!FORMATS.contains(format)) {
             throw new IllegalArgumentException(
                     "directory format is not one this version knows: format="
                             + format
                             + ", known="
-                            + FORMAT);
+                            + FORMATS);
         }
         int generation = Integer.parseInt(required(properties, "generation"));
         List<ShardId> shards =

@@ -160,6 +160,7 @@ public final class ShardSet implements AutoCloseable {
     public void start(Map<String, PeerHandler> handlers) throws BrokerStartException {
         try {
             shards.values().forEach(opened -> opened.shard().register(raft));
+            folders.directory().raiseFormat();
             raft.start(handlers);
             for (Opened opened : shards.values()) {
                 startKnown(opened);

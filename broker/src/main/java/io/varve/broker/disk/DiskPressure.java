@@ -8,7 +8,6 @@ import io.varve.broker.config.BrokerConfig;
 import io.varve.broker.disk.DiskMeter.DiskSpace;
 import io.varve.broker.http.AdminView.DiskState;
 import io.varve.broker.http.AdminView.DiskState.Refused;
-import io.varve.broker.raft.RaftSettings;
 import io.varve.manifest.ShardId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -67,8 +66,8 @@ public final class DiskPressure implements WriteAdmission {
     /// Of a small disk, the reserve is no more than this part.
     private static final int RESERVE_PARTS = 10;
 
-    /// A new term writes on each replica of a shard a segment of Raft's log, and its small files.
-    private static final long NEW_TERM_BYTES = RaftSettings.SEGMENT_BYTES + (128 << 10);
+    /// A new term writes some small files on each replica of a shard, and its first frames.
+    private static final long NEW_TERM_BYTES = 640 << 10;
 
     /// The ballast is so many times what a new term needs: while it is looked for a new leader,
     /// this broker writes on.

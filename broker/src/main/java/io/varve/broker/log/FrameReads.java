@@ -13,10 +13,10 @@ import java.util.zip.CRC32C;
 final class FrameReads {
     private FrameReads() {}
 
-    static FrameTable table(DiskFile disk, long identity, FrameLocation at) throws IOException {
+    static ByteBuffer table(DiskFile disk, long identity, FrameLocation at) throws IOException {
         ByteBuffer bytes = read(disk, at, at.position(), FrameHeader.BYTES + at.tableLength());
         FrameHeader header = header(bytes, identity, at);
-        return decode(part(bytes, FrameHeader.BYTES, at.tableLength(), header.tableCrc(), at), at);
+        return part(bytes, FrameHeader.BYTES, at.tableLength(), header.tableCrc(), at);
     }
 
     static FrameTable decode(ByteBuffer table, FrameLocation at) throws DamagedFrameException {

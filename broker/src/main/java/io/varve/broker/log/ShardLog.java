@@ -165,10 +165,15 @@ public final class ShardLog implements AutoCloseable {
     /// @throws DamagedFrameException the bytes are not what was written
     /// @throws FrameGoneException the file was freed meanwhile
     public FrameTable readTable(FrameLocation at) throws IOException {
+        return FrameReads.decode(readTableBytes(at), at);
+    }
+
+    /// As [#readTable], not decoded.
+    public ByteBuffer readTableBytes(FrameLocation at) throws IOException {
         writer.checkUsable();
         Optional<ByteBuffer> inMemory = cache.table(at);
         if (inMemory.isPresent()) {
-            return FrameReads.decode(inMemory.get(), at);
+            return inMemory.get();
         }
         return inside(
                 at.file(), file -> FrameReads.table(files.readerOf(file), file.identity(), at));
@@ -191,14 +196,14 @@ public final class ShardLog implements AutoCloseable {
 
     /// The body of a Raft entry's frame, as [#readBody(FrameLocation)] gives it.
     public ByteBuffer readBody(long term, long index) throws IOException {
-        return readBody(
-                find(term, index)
-                        .orElseThrow(() ->
-                                new IOException(
-                                        "frame is not on disk: term="
-                                                + term
-                                                + ", index="
-                                                + index)));
+        return readBody(placeOf(term, index));
+    }
+
+    /// As [#find], for a frame that must be there.
+    public FrameLocation placeOf(long term, long index) throws IOException {
+        return find(term, index)
+                .orElseThrow(() ->
+                        new IOException("frame is not on disk: term=" + term + ", index=" + index));
     }
 
     private interface Reading<T> {
@@ -227,9 +232,9 @@ public final class ShardLog implements AutoCloseable {
                 .min();
     }
 
-    /// Number of the newest file, or empty when there is none.
-    public OptionalLong newestFile() {
-        return files.oldestFirst().stream().mapToLong(LogFile::number).max();
+    /// End (exclusive) of the Raft indexes of all frames on disk, dead ones included.
+    public long endIndex() {
+        return files.oldestFirst().stream().mapToLong(LogFile::highestIndex).max().orElse(-1) + 1;
     }
 
     /// Lowest Raft index of the files that have no index file: their rows are only those that

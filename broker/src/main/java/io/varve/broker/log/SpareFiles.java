@@ -22,8 +22,12 @@ final class SpareFiles {
 
     static final int FIRST_BYTES = 4 * ZEROS_BYTES;
 
+    /// Linux caches a file in pieces as large as the writes that made it, and walks over a whole
+    /// piece for each small write and flush: 165 µs with 1 MiB, 130 µs with this.
+    private static final int PIECE_BYTES = 64 << 10;
+
     private static final ByteBuffer ZEROS =
-            ByteBuffer.allocateDirect(ZEROS_BYTES).asReadOnlyBuffer();
+            ByteBuffer.allocateDirect(PIECE_BYTES).asReadOnlyBuffer();
 
     private final DiskFiles disk;
     private final ShardLogSettings settings;
@@ -165,8 +169,10 @@ final class SpareFiles {
             zeros.clear().limit((int) Math.min(zeros.capacity(), size - position));
             int bytes = zeros.remaining();
             file.write(position, zeros);
-            file.force();
             position += bytes;
+            if (position % ZEROS_BYTES == 0 || position == size) {
+                file.force();
+            }
         }
     }
 

@@ -20,6 +20,7 @@ import io.varve.broker.network.NetworkCounters;
 import io.varve.broker.network.RequestErrors;
 import io.varve.broker.network.RequestTimes;
 import io.varve.broker.raft.PeerTls;
+import io.varve.broker.raft.RaftNode;
 import io.varve.broker.read.HotCounters;
 import io.varve.broker.security.CertificateEnd;
 import io.varve.manifest.ShardId;
@@ -212,6 +213,22 @@ public final class BrokerMetrics implements AutoCloseable {
                 tls,
                 state -> state.map(PeerTls::plaintextConnections).orElse(0),
                 "open connections without TLS at the raft.listener of a broker that has raft.tls.dir");
+    }
+
+    public void raft(RaftNode node) {
+        sentEntries("line", node, RaftNode.SentEntries::overLines);
+        sentEntries("grpc", node, RaftNode.SentEntries::overGrpc);
+    }
+
+    private void sentEntries(
+            String over, RaftNode node, ToDoubleFunction<RaftNode.SentEntries> count) {
+        FunctionCounter.builder(
+                        "varve_raft_sent_entries",
+                        node,
+                        each -> count.applyAsDouble(each.sentEntries()))
+                .tag("over", over)
+                .description("entries that leaders here have sent to followers")
+                .register(registry);
     }
 
     public void reads(HotCounters hot, ColdTier cold) {

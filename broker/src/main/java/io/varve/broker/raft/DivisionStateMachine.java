@@ -5,42 +5,36 @@ import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import org.apache.ratis.conf.RaftProperties;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
-import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.thirdparty.io.netty.channel.SingleThreadEventLoop;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /// Ratis's view of a [ReplicatedLog]: translates its callbacks, and turns every failure that Ratis
 /// would survive in a state that cannot be trusted into a stop of the process.
 ///
-/// A frame without record batches is given one zero byte as its data, because Ratis calls `write`
-/// for entries with data only, and the shard log holds every frame. No record batch is one byte
-/// long.
-///
 /// Owner: Ratis; its callbacks come from many threads, as each method of [ReplicatedLog] says.
 final class DivisionStateMachine extends BaseStateMachine {
-    private static final ByteString NO_BODY = UnsafeByteOperations.unsafeWrap(new byte[1]);
 
     private final ReplicatedLog log;
     private final FatalHandler fatal;
@@ -57,13 +51,19 @@ final class DivisionStateMachine extends BaseStateMachine {
     private volatile boolean failed;
 
     private volatile boolean ended;
+    private volatile boolean closed;
 
     private volatile long urgentIndex = -1;
 
     /// Set by [#initialize], before anything is applied.
-    private @Nullable AppliedMark mark;
+    private volatile @Nullable Parts parts;
 
-    private volatile RaftProperties properties = new RaftProperties();
+    /// Frames of this leader that are not applied, in the order of the log.
+    private final Queue<Submitted> submitted = new ConcurrentLinkedQueue<>();
+
+    private record Parts(RatisInside ratis, GroupLog log, Applier applier, AppliedMark mark) {}
+
+    private record Submitted(long index, RaftGroup.Submitter submitter) {}
 
     DivisionStateMachine(ReplicatedLog log, FatalHandler fatal) {
         this.log = log;
@@ -95,8 +95,15 @@ final class DivisionStateMachine extends BaseStateMachine {
 
     /// End (exclusive) of the entries that the last process had applied; 0 when that is not known.
     long appliedEndAtStart() {
-        AppliedMark opened = mark;
-        return opened == null || opened.endAtStart() == Long.MAX_VALUE ? 0 : opened.endAtStart();
+        return appliedEnd(parts().mark());
+    }
+
+    private static long appliedEnd(AppliedMark mark) {
+        return mark.endAtStart() == Long.MAX_VALUE ? 0 : mark.endAtStart();
+    }
+
+    private Parts parts() {
+        return requireNonNull(parts);
     }
 
     @Override
@@ -106,16 +113,39 @@ final class DivisionStateMachine extends BaseStateMachine {
         AppliedMark opened =
                 AppliedMark.open(
                         storage.getStorageDir().getStateMachineDir().toPath().resolve("applied"));
-        mark = opened;
-        properties = server.getProperties();
-        MissingFrames.cut(
-                storage.getStorageDir().getCurrentDir().toPath(),
-                log,
-                opened.endAtStart(),
-                RaftServerConfigKeys.Log.Appender.bufferByteLimit(server.getProperties()));
+
+        RaftServer.Division division = server.getDivision(groupId);
+        RatisInside ratis = new RatisInside(division);
+
+        LogOutline found =
+                outline(storage, opened, RatisProperties.entryBytesMax(server.getProperties()));
         getLifeCycle()
                 .startAndTransition(
                         () -> setLastAppliedTermIndex(snapshotPosition()), IOException.class);
+        GroupLog entries = new GroupLog(division, storage, log, this, ratis, found);
+        Applier applier = new Applier(log, entries, opened, this);
+        parts = new Parts(ratis, entries, applier, opened);
+        ratis.install(entries, applier.signal());
+    }
+
+    private LogOutline outline(RaftStorage storage, AppliedMark applied, int entryBytesMax)
+            throws IOException {
+        Path folder = storage.getStorageDir().getCurrentDir().toPath();
+        log.flush().join(); // a group that is opened again may still be writing
+        RatisSegments.replace(folder, log, applied.endAtStart(), entryBytesMax);
+        return LogStart.of(
+                OutlineFile.load(folder).orElse(LogOutline.EMPTY), log, appliedEnd(applied));
+    }
+
+    RatisInside inside() {
+        return parts().ratis();
+    }
+
+    /// The group's log thread, if it can carry lines.
+    Optional<SingleThreadEventLoop> lineThread() {
+        return log.thread() instanceof SingleThreadEventLoop loop
+                ? Optional.of(loop)
+                : Optional.empty();
     }
 
     private TermIndex snapshotPosition() {
@@ -135,120 +165,49 @@ final class DivisionStateMachine extends BaseStateMachine {
     }
 
     @Override
-    public TransactionContext startTransaction(RaftClientRequest request) {
-        // Must not throw, and assigns nothing: a failure from here on costs the leadership and
-        // leaks a permit.
-        FrameMessage message = (FrameMessage) request.getMessage();
-        return TransactionContext.newBuilder()
-                .setStateMachine(this)
-                .setClientRequest(request)
-                .setServerRole(RaftPeerRole.LEADER)
-                .setLogData(message.table())
-                .setStateMachineData(message.body().isEmpty() ? NO_BODY : message.body())
-                .setStateMachineContext(message)
-                .build();
+    public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
+        throw new IOException("only this broker's shard writer appends: group=" + getGroupId());
     }
 
-    @Override
-    public CompletableFuture<?> write(LogEntryProto entry, @Nullable TransactionContext context) {
-        if (context != null && context.getStateMachineContext() instanceof FrameMessage message) {
-            message.logged(entry.getTerm(), entry.getIndex());
-        }
-        ByteString data = EntryBody.of(entry);
-        if (data.size() == 1 || log.commitsAreUrgent()) {
+    /// For the leader, under the group's monitor.
+    ///
+    /// @return false when the frame is too large
+    boolean submit(long term, ByteBuffer table, ByteBuffer body, RaftGroup.Submitter submitter) {
+        return parts().log()
+                .appendOwn(
+                        term,
+                        table,
+                        body,
+                        position -> {
+                            submitted.add(new Submitted(position.index(), submitter));
+                            submitter.logged(position);
+                        });
+    }
+
+    /// A frame goes into the log.
+    void logged(LogEntryProto entry) {
+        if (FrameEntries.bodyBytes(entry) == 0 || log.commitsAreUrgent()) {
             urgentIndex = entry.getIndex();
         }
-        ByteBuffer body = data.size() == 1 ? ByteBuffer.allocate(0) : EntryBody.bytes(data);
-        try {
-            WriteBuffer.requireRoom(properties, table(entry).remaining());
-            return watched(
-                    log.write(entry.getTerm(), entry.getIndex(), table(entry), body),
-                    "write of a frame failed: term="
-                            + entry.getTerm()
-                            + ", index="
-                            + entry.getIndex());
-        } catch (IOException | RuntimeException e) {
-            fail(
-                    "write of a frame failed: term="
-                            + entry.getTerm()
-                            + ", index="
-                            + entry.getIndex(),
-                    e);
-            return CompletableFuture.failedFuture(e);
-        }
     }
 
-    @Override
-    public CompletableFuture<Void> flush(long index) {
-        try {
-            return watched(log.flush(index), "flush of the shard log failed: index=" + index);
-        } catch (RuntimeException e) {
-            fail("flush of the shard log failed: index=" + index, e);
-            return CompletableFuture.failedFuture(e);
-        }
-    }
-
-    private <T> CompletableFuture<T> watched(CompletableFuture<T> future, String fact) {
-        return future.whenComplete((done, error) -> {
-            if (error != null) {
-                fail(fact, error);
-            }
-        });
-    }
-
-    @Override
-    public CompletableFuture<ByteString> read(
-            LogEntryProto entry, @Nullable TransactionContext context) {
-        if (context != null) {
-            ByteString pending =
-                    context.getStateMachineLogEntry().getStateMachineEntry().getStateMachineData();
-            if (!pending.isEmpty()) {
-                return CompletableFuture.completedFuture(pending);
-            }
-        }
-        return log.read(entry.getTerm(), entry.getIndex())
-                .thenApply(body ->
-                        body.hasRemaining() ? UnsafeByteOperations.unsafeWrap(body) : NO_BODY);
-    }
-
-    /// `index` is the first entry to drop (the Javadoc of Ratis says the last one kept). Nothing
-    /// changes on disk: the Raft entry's (term, index) decides which frame is valid, and Raft's own
-    /// log is not cut yet when this is called.
-    @Override
-    public CompletableFuture<Void> truncate(long index) {
-        return CompletableFuture.completedFuture(null);
-    }
-
-    @Override
-    public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
-        LogEntryProto entry = transaction.getLogEntry();
-        if (failed) {
-            return new CompletableFuture<>();
-        }
-        try {
-            // Before those who wait for the entry hear of it.
-            requireNonNull(mark).applied(entry.getIndex());
-            log.apply(entry.getTerm(), entry.getIndex(), table(entry));
-        } catch (Throwable e) {
-            fail("apply failed: term=" + entry.getTerm() + ", index=" + entry.getIndex(), e);
-            return new CompletableFuture<>();
-        }
-        updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
-        return CompletableFuture.completedFuture(Message.EMPTY);
-    }
-
-    private static ByteBuffer table(LogEntryProto entry) {
-        return entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
-    }
-
+    /// Ratis calls this for every entry: see [GroupLog#get].
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
-        try {
-            log.applyOther(term, index);
-        } catch (Throwable e) {
-            fail("apply failed: term=" + term + ", index=" + index, e);
-        }
+        parts().applier().reached(term, index);
+    }
+
+    /// False after a failure, and once Ratis has closed the group.
+    boolean applies() {
+        return !failed && !closed;
+    }
+
+    void applied(long term, long index) {
         updateLastAppliedTermIndex(term, index);
+        Submitted first = submitted.peek();
+        if (first != null && first.index() <= index) {
+            submitted.remove(first);
+        }
     }
 
     /// During an install this comes out of order and with term 0: the index is not applied here but
@@ -271,31 +230,10 @@ final class DivisionStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) {
+        for (Submitted frame = submitted.poll(); frame != null; frame = submitted.poll()) {
+            frame.submitter().lost("leadership ended: group=" + getGroupId());
+        }
         log.leadershipMayHaveChanged();
-    }
-
-    /// A failed write or flush of ours or of Ratis's own log: the division would stay a ready
-    /// leader that commits nothing.
-    @Override
-    public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
-        if (isReadFailure(cause)) {
-            return;
-        }
-        fail(
-                "raft log failed"
-                        + (entry == null
-                                ? ""
-                                : ": term=" + entry.getTerm() + ", index=" + entry.getIndex()),
-                cause);
-    }
-
-    private static boolean isReadFailure(@Nullable Throwable cause) {
-        for (Throwable at = cause; at != null; at = at.getCause()) {
-            if (at instanceof FrameReadException) {
-                return true;
-            }
-        }
-        return false;
     }
 
     @Override
@@ -317,8 +255,11 @@ final class DivisionStateMachine extends BaseStateMachine {
 
     @Override
     public void reinitialize() {
-        log.restartFromSnapshot();
-        setLastAppliedTermIndex(snapshotPosition());
+        parts().applier()
+                .restart(() -> {
+                    log.restartFromSnapshot();
+                    setLastAppliedTermIndex(snapshotPosition());
+                });
         if (getLifeCycleState() == LifeCycle.State.PAUSED) {
             getLifeCycle().transition(LifeCycle.State.STARTING);
             getLifeCycle().transition(LifeCycle.State.RUNNING);
@@ -330,13 +271,15 @@ final class DivisionStateMachine extends BaseStateMachine {
     /// ([RaftGroupHandle#ended]).
     @Override
     public void close() {
+        closed = true;
         if (!closing) {
             ended = !failed;
             failed = true;
         }
     }
 
-    private void fail(String fact, Throwable cause) {
+    /// Stops the process: the group would stay a ready leader that commits nothing.
+    void fail(String fact, Throwable cause) {
         failed = true;
         fatal.fatal(fact + ", group=" + getGroupId(), cause);
     }

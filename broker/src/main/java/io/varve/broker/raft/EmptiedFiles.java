@@ -7,12 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
-import org.apache.ratis.server.RaftServerConfigKeys;
-import org.apache.ratis.server.raftlog.segmented.LogSegment;
-import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
-import org.apache.ratis.util.SizeInBytes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,27 +72,15 @@ final class EmptiedFiles {
 
     /// Of the newest entry in the log.
     private static long lastTerm(Path current, int entryBytesMax) throws IOException {
-        List<LogSegmentPath> segments;
-        try (Stream<Path> files = Files.list(current)) {
-            segments = files.map(LogSegmentPath::matchLogSegment).filter(Objects::nonNull).toList();
-        }
-        long[] last = {-1};
-        for (LogSegmentPath segment : segments) {
-            var _ =
-                    LogSegment.readSegmentFile(
-                            segment.getPath().toFile(),
-                            segment.getStartEnd(),
-                            SizeInBytes.valueOf(entryBytesMax),
-                            RaftServerConfigKeys.Log.CorruptionPolicy.WARN_AND_RETURN,
-                            null,
-                            entry -> last[0] = Math.max(last[0], entry.getTerm()));
-        }
-        if (last[0] < 0) {
+        Optional<LogOutline> saved = OutlineFile.load(current);
+        LogOutline log =
+                saved.isPresent() ? saved.get() : RatisSegments.read(current, entryBytesMax);
+        if (log.marks().isEmpty()) {
             throw new IOException(
                     "a Raft file was left empty by a full disk, and the log has no entry to rebuild it from: directory="
                             + current
                             + "; move the data directory away and start again: this broker gets everything from the others");
         }
-        return last[0];
+        return log.marks().getLast().term();
     }
 }

@@ -1,45 +1,122 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.raft;
 
+import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.util.AwaitForSignal;
+import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /// Sends a leader's log to one follower. Where it differs from Ratis's own appender:
 /// - A follower hears what is committed from the leader's next message, which may be a heartbeat a
 ///   second later. Here a heartbeat goes as soon as an entry is committed that
 ///   [DivisionStateMachine#urgentIndex] calls urgent.
-/// - Large bodies of frames go beside gRPC ([FollowerBodies]).
+/// - A follower that keeps up gets its entries over a [LeaderLine], and this thread sleeps.
 /// - A follower that does not answer gets only heartbeats until it does. Ratis would read and send
 ///   all that it missed again with each attempt.
 ///
-/// Owner: its own thread.
+/// Owner: its own thread, but for what Ratis and the line call to wake it.
 final class FollowerAppender extends GrpcLogAppender {
-    private static final long BUSY_WAIT_MS = 1;
+    /// Answers wake it; this is for those that never come.
+    private static final long BUSY_WAIT_MS = 50;
 
     private final DivisionStateMachine machine;
-    private final FollowerBodies bodies;
+    private final Lines lines;
+    private final @Nullable LeaderLine line;
+    private final KeptSignal signal = new KeptSignal();
     private final ObserverArrival arrival;
     private final UnansweredBytes unanswered = new UnansweredBytes();
-    private long told = -1;
+    private volatile long told = -1;
 
     FollowerAppender(
-            RaftServer.Division server,
-            LeaderState state,
-            FollowerInfo follower,
-            BodySender sender) {
+            RaftServer.Division server, LeaderState state, FollowerInfo follower, Lines lines) {
         super(server, state, follower);
-        bodies =
-                new FollowerBodies(
-                        sender,
-                        follower.getPeer().getAddress(),
-                        server.getMemberId().getGroupId().getUuid());
+        this.lines = lines;
         machine = (DivisionStateMachine) server.getStateMachine();
+        line = machine.lineThread().map(thread -> new LeaderLine(this, thread, lines)).orElse(null);
         arrival = new ObserverArrival(server, follower);
+    }
+
+    @Override
+    public AwaitForSignal getEventAwaitForSignal() {
+        return signal;
+    }
+
+    /// Ratis calls this for each commit.
+    @Override
+    public void notifyLogAppender() {
+        if (!isOnLine() || commitToTell()) {
+            wake();
+        }
+    }
+
+    void entryWasLogged() {
+        if (line != null && line.isSending()) {
+            line.sendBeforeDisk();
+        } else {
+            wake();
+        }
+    }
+
+    @Override
+    public void start() {
+        ((GroupLog) getRaftLog()).add(this);
+        super.start();
+    }
+
+    void wake() {
+        signal.signal();
+    }
+
+    @Override
+    public CompletableFuture<LifeCycle.State> stopAsync() {
+        ((GroupLog) getRaftLog()).remove(this);
+        if (line != null) {
+            line.stop();
+        }
+        return super.stopAsync();
+    }
+
+    private boolean isOnLine() {
+        return line != null && line.isSending();
+    }
+
+    @Override
+    public boolean hasPendingDataRequests() {
+        return super.hasPendingDataRequests() || (line != null && line.hasUnanswered());
+    }
+
+    /// The follower has flushed the entries up to this index. On the log thread.
+    ///
+    /// @param sent when the last of them left
+    void answeredOnLine(long index, Timestamp sent, long commitIndex) {
+        FollowerInfo follower = getFollower();
+        follower.updateLastRpcResponseTime();
+        follower.updateCommitIndex(commitIndex);
+        machine.followerAnswers().answered(getFollowerId().toString(), sent);
+        if (machine.inside().handsOver()) {
+            getLeaderState().onFollowerSuccessAppendEntries(follower);
+        } else if (index > getRaftLog().getLastCommittedIndex()) {
+            machine.inside().commitIfLeading(true);
+        }
+        notifyLogAppender();
+    }
+
+    /// Lets the line take over when gRPC's entries are answered, and gRPC when the line is silent.
+    private void tendLine() {
+        if (line == null) {
+            return;
+        }
+        line.endIfSilent();
+        if (line.isReady() && !hasPendingDataRequests()) {
+            line.takeOver();
+        }
     }
 
     /// What the follower answered last.
@@ -72,7 +149,7 @@ final class FollowerAppender extends GrpcLogAppender {
 
     @Override
     public boolean hasAppendEntries() {
-        return super.hasAppendEntries() && !isSilent();
+        return super.hasAppendEntries() && !isSilent() && !isOnLine();
     }
 
     /// Ratis also says yes while it has no stream to the follower. It then finds nothing to send
@@ -96,10 +173,13 @@ final class FollowerAppender extends GrpcLogAppender {
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(
             long callId, boolean heartbeat) throws RaftLogIOException {
         arrival.tell();
-        if (!heartbeat && getHeartbeatWaitTimeMs() > 0 && (isSilent() || isBusy())) {
+        tendLine();
+        boolean due = heartbeat || getHeartbeatWaitTimeMs() <= 0;
+        if (!due && (isSilent() || isBusy())) {
             return null; // nothing new
         }
-        AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
+        AppendEntriesRequestProto request =
+                due || !isOnLine() ? super.newAppendEntriesRequest(callId, due) : null;
         if (request == null && commitToTell()) {
             request = super.newAppendEntriesRequest(callId, true);
         }
@@ -109,22 +189,25 @@ final class FollowerAppender extends GrpcLogAppender {
         if (request != null && request.getEntriesCount() > 0) {
             unanswered.sent(
                     request.getEntriesList().getLast().getIndex(),
-                    request.getEntriesList().stream()
-                            .mapToLong(entry -> EntryBody.of(entry).size())
-                            .sum());
+                    request.getEntriesList().stream().mapToLong(FrameEntries::bodyBytes).sum());
+            lines.countSentByGrpc(request.getEntriesCount());
+            if (line != null && !getLeaderState().isFollowerBootstrapping(getFollower())) {
+                line.connectIfDue();
+            }
         }
-        return request == null ? null : bodies.send(request);
+        return request;
     }
 
-    /// Whether the connection or the follower has enough to do.
+    /// Whether the follower has enough to do, or the line waits to take over.
     private boolean isBusy() {
-        return unanswered.isFull(getFollower().getMatchIndex(), hasPendingDataRequests())
-                || bodies.isBusy();
+        boolean anyOpen = super.hasPendingDataRequests();
+        return unanswered.isFull(getFollower().getMatchIndex(), anyOpen)
+                || (anyOpen && line != null && line.isReady());
     }
 
-    /// A wake-up that comes while the appender is busy is lost: it looks again before it waits.
     @Override
     public long getWaitTimeMs() {
+        tendLine();
         if (isSilent()) {
             return getHeartbeatWaitTimeMs();
         }

@@ -14,10 +14,10 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandler;
 import org.jspecify.annotations.Nullable;
 
-/// Mutual TLS for everything that brokers say to each other: Ratis's messages, bodies of frames,
-/// and other questions. Both sides show a certificate, and the one that is connected to must have
-/// the address in it. While TLS is being switched on, the [PeerTlsMode] leaves some connections in
-/// plaintext. Thread-safe.
+/// Mutual TLS for everything that brokers say to each other: Ratis's messages, lines, and other
+/// questions. Both sides show a certificate, and the one that is connected to must have the address
+/// in it. While TLS is being switched on, the [PeerTlsMode] leaves some connections in plaintext.
+/// Thread-safe.
 public final class PeerTls {
     private final GrpcTlsConfig config;
     private final SslContext server;

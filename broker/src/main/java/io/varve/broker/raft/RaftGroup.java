@@ -41,13 +41,8 @@ public interface RaftGroup {
     /// Whether a ready leader here heard a majority of its group within `limit`.
     boolean heardMajorityWithin(Duration limit);
 
-    /// Lets go of log entries up to `lastIndex`, inclusive, as far as whole closed segments allow.
-    /// Never above the shown snapshot.
+    /// Lets go of log entries up to `lastIndex`, inclusive. Never above the shown snapshot.
     void purge(long lastIndex);
-
-    /// Closes the segment that Raft's log writes to, if it holds anything: [#purge] lets go of
-    /// closed ones only.
-    void closeSegment();
 
     /// First index that Raft's log still holds here.
     OptionalLong logStart();

@@ -19,9 +19,7 @@ import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.LeaderElectionManagementRequest;
-import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
@@ -30,8 +28,6 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
 /// One Raft group on this broker, which [RaftNode#open] opens. Thread-safe, except that [#submit]
@@ -52,17 +48,6 @@ public final class RaftGroupHandle implements RaftGroup {
             AtomicLong callIds) {
         RaftGroupId id() {
             return division.getMemberId().getGroupId();
-        }
-
-        RaftClientRequest request(FrameMessage message) {
-            return RaftClientRequest.newBuilder()
-                    .setClientId(clientId)
-                    .setServerId(server.getId())
-                    .setGroupId(id())
-                    .setCallId(callIds.incrementAndGet())
-                    .setType(RaftClientRequest.writeRequestType())
-                    .setMessage(message)
-                    .build();
         }
 
         /// @param next null for whoever is elected
@@ -96,8 +81,7 @@ public final class RaftGroupHandle implements RaftGroup {
         return group;
     }
 
-    /// Table and body together must fit [RaftSettings#entryBytesMax] with 4 KiB to spare, else
-    /// Ratis steps down.
+    /// Table and body together must fit [RaftSettings#entryBytesMax] with 4 KiB to spare.
     @Override
     public Optional<String> submit(ByteBuffer table, ByteBuffer body, Submitter submitter) {
         Opened group = opened;
@@ -107,42 +91,21 @@ public final class RaftGroupHandle implements RaftGroup {
         if (group.machine().failed()) {
             return Optional.of("raft log failed, the process is stopping");
         }
-        FrameMessage message = new FrameMessage(wrap(table), wrap(body), submitter);
-        CompletableFuture<RaftClientReply> reply;
-        try {
-            reply =
-                    ((RaftClientAsynchronousProtocol) group.division())
-                            .submitClientRequestAsync(group.request(message));
-        } catch (IOException | RuntimeException e) {
-            reply = CompletableFuture.failedFuture(e);
+        RaftServer.Division division = group.division();
+        synchronized (division) { // Ratis changes term and role under it
+            DivisionInfo info = division.getInfo();
+            if (!info.getLifeCycleState().isRunning() || !info.isLeaderReady()) {
+                return Optional.of("this broker is no ready leader");
+            }
+            if (group.machine().inside().handsOver()) {
+                return Optional.of("leadership is being handed over");
+            }
+            return group.machine().submit(info.getCurrentTerm(), table, body, submitter)
+                    ? Optional.empty()
+                    : Optional.of(
+                            "frame exceeds the limit of an entry: bytes="
+                                    + (table.remaining() + body.remaining()));
         }
-        if (!message.isLogged()) {
-            return Optional.of(reasonOf(reply));
-        }
-        var _ =
-                reply.whenComplete((answer, error) -> {
-                    if (error != null) {
-                        submitter.lost(error.toString());
-                    } else if (!answer.isSuccess()) {
-                        submitter.lost(String.valueOf(answer.getException()));
-                    }
-                });
-        return Optional.empty();
-    }
-
-    private static ByteString wrap(ByteBuffer buffer) {
-        return buffer.hasRemaining() ? UnsafeByteOperations.unsafeWrap(buffer) : ByteString.EMPTY;
-    }
-
-    /// A refusal is known at once; a reply that is still open without a position cannot be, and
-    /// would be a bug of Ratis.
-    private static String reasonOf(CompletableFuture<RaftClientReply> reply) {
-        if (!reply.isDone()) {
-            return "raft neither logged nor refused the frame";
-        }
-        return reply.handle((answer, error) ->
-                        error != null ? error.toString() : String.valueOf(answer.getException()))
-                .join();
     }
 
     @Override
@@ -371,14 +334,6 @@ public final class RaftGroupHandle implements RaftGroup {
         Opened group = opened;
         if (group != null) {
             var _ = group.division().getRaftLog().purge(lastIndex);
-        }
-    }
-
-    @Override
-    public void closeSegment() {
-        Opened group = opened;
-        if (group != null) {
-            OpenSegment.close(group.division().getRaftLog());
         }
     }
 

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,6 +29,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,34 +44,26 @@ public final class RaftNode implements AutoCloseable {
     /// Much longer than it takes.
     private static final Duration END_LIMIT = Duration.ofSeconds(10);
 
-    /// Of all groups together, without a budget. A leader has no more than a few frames on their
-    /// way.
-    private static final long RECEIVED_BYTES_MAX = 32 << 20;
-
-    /// Above the pauses that machines make. Heartbeats do not wait behind it.
-    private static final Duration BODY_PATIENCE = Duration.ofSeconds(1);
-
     private final RaftSettings settings;
     private final FatalHandler fatal;
-    private final BodySender bodySender;
+    private final Lines lines;
     private final @Nullable PeerTls tls;
     private final Map<RaftGroupId, DivisionStateMachine> machines = new ConcurrentHashMap<>();
     private volatile @Nullable RaftServer server;
     private volatile @Nullable RatisChannels channels;
     private final ClientId clientId = ClientId.randomId();
-    private final ReceivedBodies received = new ReceivedBodies(RECEIVED_BYTES_MAX, BODY_PATIENCE);
+
     private final AtomicLong callIds = new AtomicLong();
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    RaftNode(
-            RaftSettings settings,
-            FatalHandler fatal,
-            BodySender bodySender,
-            @Nullable PeerTls tls) {
+    /// Entries that leaders here have sent to followers: over lines, and over gRPC.
+    public record SentEntries(long overLines, long overGrpc) {}
+
+    private RaftNode(RaftSettings settings, FatalHandler fatal, @Nullable PeerTls tls) {
         this.tls = tls;
         this.settings = settings;
         this.fatal = fatal;
-        this.bodySender = bodySender;
+        this.lines = new Lines(this::forLine, PeerTls.outgoing(tls), settings.entryBytesMax());
     }
 
     /// A server that is not started yet: it has read nothing and listens nowhere.
@@ -77,13 +71,31 @@ public final class RaftNode implements AutoCloseable {
     /// @param tls null for plaintext
     public static RaftNode create(
             RaftSettings settings, FatalHandler fatal, @Nullable PeerTls tls) {
-        return new RaftNode(settings, fatal, new BodySender(PeerTls.outgoing(tls)), tls);
+        return new RaftNode(settings, fatal, tls);
     }
 
     /// Bounds the frames that have arrived from leaders by a budget.
     public RaftNode within(MemoryBudget budget) {
-        received.within(budget);
+        lines.within(budget);
         return this;
+    }
+
+    public SentEntries sentEntries() {
+        return lines.sent();
+    }
+
+    private Optional<Lines.Group> forLine(UUID group) {
+        RaftGroupId id = RaftGroupId.valueOf(group);
+        DivisionStateMachine machine = machines.get(id);
+        if (machine == null || machine.getLifeCycleState() == LifeCycle.State.NEW) {
+            return Optional.empty();
+        }
+        try {
+            RaftServer.Division division = started().getDivision(id);
+            return machine.lineThread().map(thread -> new Lines.Group(division, thread));
+        } catch (IOException _) {
+            return Optional.empty(); // it was closed meanwhile
+        }
     }
 
     private StateMachine machineOf(RaftGroupId group) {
@@ -127,12 +139,12 @@ public final class RaftNode implements AutoCloseable {
                         .build();
         server = built;
         built.start();
-        channels = new RatisChannels(built, bodySender);
+        channels = new RatisChannels(built);
     }
 
     private Parameters parameters(Map<String, PeerHandler> handlers) {
         Parameters parameters = new Parameters();
-        RaftTransport.setBodies(parameters, bodySender);
+        RaftTransport.setLines(parameters, lines);
         PeerTls outgoing = PeerTls.outgoing(tls);
         if (outgoing != null) {
             GrpcConfigKeys.Server.setTlsConf(parameters, outgoing.config());
@@ -143,7 +155,7 @@ public final class RaftNode implements AutoCloseable {
                 parameters,
                 (builder, _) ->
                         builder.addService(PeerCalls.service(handlers))
-                                .intercept(new BodyAppends(received))
+
                                 // Frees what a vanished peer holds here. Only servers object to
                                 // frequent pings, so older brokers answer these.
                                 .keepAliveTime(
@@ -151,9 +163,7 @@ public final class RaftNode implements AutoCloseable {
                                 .keepAliveTimeout(
                                         Silence.LOOKS_BEHIND_DATA_MAX * Silence.LOOK_MS,
                                         TimeUnit.MILLISECONDS)
-                                .protocolNegotiator(
-                                        new SharedListener(
-                                                received, settings.entryBytesMax(), tls)));
+                                .protocolNegotiator(new SharedListener(lines, tls)));
         return parameters;
     }
 
@@ -243,6 +253,7 @@ public final class RaftNode implements AutoCloseable {
                     });
         }
         machines.remove(id);
+        lines.close(group);
     }
 
     /// Where Ratis keeps a group.
@@ -274,7 +285,7 @@ public final class RaftNode implements AutoCloseable {
             if (running != null) {
                 end("all groups", running::close);
             }
-            bodySender.close();
+            lines.closeAll();
         }
     }
 
@@ -282,8 +293,7 @@ public final class RaftNode implements AutoCloseable {
         void run() throws IOException;
     }
 
-    /// Ratis 3.3.0 may wait for itself when a group ends while its log's cache is cleared
-    /// (`SegmentedRaftLog#close`). Then both threads are left behind.
+    /// Ratis waits without a limit for a group's threads. One that hangs is left behind.
     private void end(String what, Ending ending) throws IOException {
         CompletableFuture<Void> ended =
                 CompletableFuture.runAsync(

@@ -19,11 +19,11 @@ import org.apache.ratis.server.leader.LogAppender;
 /// Ratis's gRPC transport, with a [FollowerAppender] for each follower. Ratis makes an instance by
 /// the class's name.
 final class RaftTransport implements RpcType {
-    private static final String BODIES = BodySender.class.getName();
+    private static final String LINES = Lines.class.getName();
 
-    /// Gives the transport what it sends bodies with.
-    static void setBodies(Parameters parameters, BodySender bodies) {
-        parameters.put(BODIES, bodies, BodySender.class);
+    /// Gives the transport what it sends entries with.
+    static void setLines(Parameters parameters, Lines lines) {
+        parameters.put(LINES, lines, Lines.class);
     }
 
     @Override
@@ -33,7 +33,7 @@ final class RaftTransport implements RpcType {
 
     @Override
     public RpcFactory newFactory(Parameters parameters) {
-        BodySender bodies = parameters.getNonNull(BODIES, BodySender.class);
+        Lines lines = parameters.getNonNull(LINES, Lines.class);
         // For each leadership, the members that have an appender.
         Map<LeaderState, Set<RaftPeerId>> served = Collections.synchronizedMap(new WeakHashMap<>());
         return new GrpcFactory(parameters) {
@@ -48,7 +48,7 @@ final class RaftTransport implements RpcType {
                                 && !follower.getId().equals(server.getId())
                                 && IdleAppender.hasBothRoles(server.getRaftConf(), follower.getId())
                         ? new IdleAppender(server, state, follower)
-                        : new FollowerAppender(server, state, follower, bodies);
+                        : new FollowerAppender(server, state, follower, lines);
             }
         };
     }

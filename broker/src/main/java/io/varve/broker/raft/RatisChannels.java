@@ -34,15 +34,15 @@ final class RatisChannels implements AutoCloseable {
 
     private final RaftPeerId self;
     private final PeerProxyMap<?> proxies;
-    private final BodySender bodies;
+
     private final Map<RaftPeerId, Pair> pairs = new HashMap<>(); // as many as Ratis keeps
     private final Set<RaftPeerId> nameless = new HashSet<>(); // logged, until they connect
     private final ScheduledExecutorService thread;
 
-    RatisChannels(RaftServer server, BodySender bodies) {
+    RatisChannels(RaftServer server) {
         this.self = server.getId();
         this.proxies = ((RaftServerRpcWithProxy<?, ?>) server.getServerRpc()).getProxies();
-        this.bodies = bodies;
+
         this.thread = Silence.watch("raft-watch", this::look);
     }
 
@@ -104,7 +104,7 @@ final class RatisChannels implements AutoCloseable {
         // At once: Ratis would wait three seconds for the open streams of each.
         pair.heartbeats.channel().shutdownNow();
         pair.entries.channel().shutdownNow();
-        bodies.disconnect(address);
+
         // It waits until the old connections are closed; other peers must not wait for that.
         Thread.ofPlatform().daemon().name("raft-reconnect").start(() -> proxies.resetProxy(peer));
     }

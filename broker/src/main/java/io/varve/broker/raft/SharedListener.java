@@ -4,46 +4,40 @@ package io.varve.broker.raft;
 import io.varve.broker.network.RefusalLog;
 import io.varve.broker.security.Causes;
 import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiator;
 import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiators;
 import org.apache.ratis.thirdparty.io.netty.buffer.ByteBuf;
-import org.apache.ratis.thirdparty.io.netty.buffer.Unpooled;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandler;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelPipeline;
-import org.apache.ratis.thirdparty.io.netty.channel.FixedRecvByteBufAllocator;
-import org.apache.ratis.thirdparty.io.netty.channel.group.ChannelGroup;
-import org.apache.ratis.thirdparty.io.netty.channel.group.DefaultChannelGroup;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.ByteToMessageDecoder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslCloseCompletionEvent;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
-import org.apache.ratis.thirdparty.io.netty.util.concurrent.GlobalEventExecutor;
 import org.jspecify.annotations.Nullable;
 
-/// Lets gRPC's listener serve connections for bodies too: their first bytes tell them apart.
+/// Lets gRPC's listener serve lines too ([LineProtocol]): their first bytes tell them apart.
 ///
 /// [TlsOrPlaintext] stands in front of [FirstBytes], for both protocols alike.
 ///
 /// Thread-safe.
 final class SharedListener implements InternalProtocolNegotiator.ProtocolNegotiator {
-    private static final int READ_BYTES = 256 << 10;
+    /// For the rest of a greeting.
+    private static final long GREETING_LIMIT_MS = 10_000;
 
     private final InternalProtocolNegotiator.ProtocolNegotiator grpc =
             InternalProtocolNegotiators.serverPlaintext();
-    private final ChannelGroup connections =
-            new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
-    private final ReceivedBodies bodies;
-    private final int bodyBytesMax;
+    private final Lines lines;
     private final @Nullable PeerTls tls;
     private final RefusalLog refusals = new RefusalLog(System::nanoTime);
 
     /// @param tls null for plaintext
-    SharedListener(ReceivedBodies bodies, int bodyBytesMax, @Nullable PeerTls tls) {
+    SharedListener(Lines lines, @Nullable PeerTls tls) {
         this.tls = tls;
-        this.bodies = bodies;
-        this.bodyBytesMax = bodyBytesMax;
+        this.lines = lines;
     }
 
     @Override
@@ -60,7 +54,6 @@ final class SharedListener implements InternalProtocolNegotiator.ProtocolNegotia
     @Override
     public void close() {
         grpc.close();
-        var _ = connections.close();
     }
 
     /// Stands before gRPC's handlers until it knows whose connection this is.
@@ -105,13 +98,10 @@ final class SharedListener implements InternalProtocolNegotiator.ProtocolNegotia
 
         @Override
         protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-            if (in.readableBytes() < BodyProtocol.HELLO_BYTES) {
+            if (in.readableBytes() < LineProtocol.HELLO_BYTES) {
                 return;
             }
-            byte[] first = new byte[BodyProtocol.HELLO_BYTES];
-            in.getBytes(in.readerIndex(), first);
-            if (BodyProtocol.isHello(first)) {
-                in.skipBytes(first.length);
+            if (LineProtocol.skipHello(in)) {
                 takeOver(context);
             } else {
                 context.pipeline().addAfter(context.name(), null, grpc.newHandler(http2));
@@ -126,12 +116,43 @@ final class SharedListener implements InternalProtocolNegotiator.ProtocolNegotia
                 pipeline.removeLast();
             }
             http2.notifyUnused();
-            connections.add(context.channel());
-            context.channel()
-                    .config()
-                    .setRecvByteBufAllocator(new FixedRecvByteBufAllocator(READ_BYTES));
-            pipeline.addLast(new BodyReader(bodies, bodyBytesMax));
-            var _ = context.writeAndFlush(Unpooled.wrappedBuffer(BodyProtocol.hello()));
+            pipeline.addLast(new Greeted());
+        }
+    }
+
+    /// Reads the rest of a leader's greeting. The leader sends nothing more until it is answered.
+    private final class Greeted extends ByteToMessageDecoder {
+        private @Nullable Future<?> limit;
+
+        @Override
+        public void handlerAdded(ChannelHandlerContext context) {
+            limit =
+                    context.executor()
+                            .schedule(
+                                    () -> LineConnection.abort(context.channel()),
+                                    GREETING_LIMIT_MS,
+                                    TimeUnit.MILLISECONDS);
+        }
+
+        @Override
+        protected void handlerRemoved0(ChannelHandlerContext context) {
+            if (limit != null) {
+                limit.cancel(false);
+            }
+        }
+
+        @Override
+        protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+            LineProtocol.Greeting.decode(in)
+                    .ifPresent(greeting -> {
+                        context.pipeline().remove(this);
+                        lines.accept(context.channel(), greeting);
+                    });
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+            LineConnection.abort(context.channel());
         }
     }
 }

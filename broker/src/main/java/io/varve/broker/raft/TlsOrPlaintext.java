@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Decides by its first byte whether a connection of another broker gets TLS, goes on in plaintext,
 /// or is refused. Owner: the connection's event loop.
 final class TlsOrPlaintext extends ByteToMessageDecoder {
-    /// Begins TLS; gRPC begins with `P`, a connection for bodies with `V`.
+    /// Begins TLS; gRPC begins with `P`, a line with `V`.
     private static final byte HANDSHAKE_RECORD = 22;
 
     /// TLS's fatal alert `handshake_failure`. It tells the peer why it is refused.

@@ -10,7 +10,7 @@ import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
-/// A gRPC channel to another broker that is asked for a sign of life at each look.
+/// A gRPC channel to another broker that is asked for a sign of life at every second look.
 ///
 /// The question is a method that no broker has. gRPC itself answers it, in every version of Varve
 /// and whatever the broker is waiting for. Owner: the thread that looks.
@@ -52,7 +52,9 @@ final class WatchedChannel {
             silence.heard();
         } else if (!asking) {
             int looks = silence.look();
-            ask();
+            if (looks > 0) {
+                ask();
+            }
             return looks;
         }
         return silence.look();

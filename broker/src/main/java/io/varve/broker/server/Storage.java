@@ -144,6 +144,14 @@ final class Storage {
                 new BucketCheckpoints(
                         store(Priority.READ),
                         checkpoint -> cold.journals(checkpoint.shard()).checkpointed(checkpoint));
+        RaftNode raft =
+                RaftNode.create(
+                                RaftPlace.settings(
+                                        config, directory, identity, limits.entryBytesMax()),
+                                basics.exit::halt,
+                                peerTls)
+                        .within(basics.memory);
+        basics.metrics.raft(raft);
         return ShardSet.open(
                 config,
                 directory,
@@ -160,12 +168,7 @@ final class Storage {
                         basics.exit,
                         this::diskFull,
                         basics.metrics::commitTimes),
-                RaftNode.create(
-                                RaftPlace.settings(
-                                        config, directory, identity, limits.entryBytesMax()),
-                                basics.exit::halt,
-                                peerTls)
-                        .within(basics.memory));
+                raft);
     }
 
     private boolean diskFull() {

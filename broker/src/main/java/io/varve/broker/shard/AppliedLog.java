@@ -2,6 +2,7 @@
 package io.varve.broker.shard;
 
 import io.varve.broker.log.DataSlice;
+import io.varve.broker.log.FrameLocation;
 import io.varve.broker.log.FrameTable;
 import io.varve.broker.log.ShardLog;
 import io.varve.broker.log.Slice;
@@ -19,28 +20,23 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// What Ratis tells a shard: frames to write, to make durable and to read, and entries to apply, in
 /// the order of the log.
 ///
-/// Writes and flushes have a thread each; entries are applied on Ratis's own, one at a time.
+/// [LogWrites] has the threads for the disk; entries are applied one at a time.
 final class AppliedLog implements ReplicatedLog {
     private static final Logger LOG = LoggerFactory.getLogger(AppliedLog.class);
     private static final long ROOM_LOOK_NS = 50_000_000;
-
-    /// A larger body is flushed on another thread, while the next is written.
-    private static final int FLUSHED_AT_ONCE_BYTES_MAX = 64 << 10;
 
     private final ShardSetup setup;
     private final ShardLog log;
@@ -49,14 +45,7 @@ final class AppliedLog implements ReplicatedLog {
     private final Floor floor;
     private final CheckpointInstalls installs;
     private final RaftGroup group;
-    private final ExecutorService logThread;
-    private final ExecutorService flushThread;
-    private volatile CompletableFuture<Void> lastWrite = CompletableFuture.allOf();
-    private final AtomicInteger writesWaiting = new AtomicInteger();
-    private volatile @Nullable LogPosition lastWritten;
-
-    /// Written after the flush that covers it; null before there was one on the log's thread.
-    private volatile @Nullable LogPosition lastFlushed;
+    private final LogWrites writes;
 
     private volatile long term;
     private volatile long endIndex;
@@ -81,8 +70,7 @@ final class AppliedLog implements ReplicatedLog {
         this.floor = floor;
         this.installs = installs;
         this.group = group;
-        this.logThread = logThread;
-        this.flushThread = flushThread;
+        this.writes = new LogWrites(log, logThread, flushThread, writer::flushed);
     }
 
     /// Term of the last entry that is applied here.
@@ -120,14 +108,12 @@ final class AppliedLog implements ReplicatedLog {
     /// Takes no more work for the disk.
     void stop() {
         stopping = true;
-        logThread.shutdown();
-        flushThread.shutdown();
+        writes.stop();
     }
 
     /// @return false when the disk is still busy after so long
     boolean awaitStopped(long timeoutMs) throws InterruptedException {
-        return logThread.awaitTermination(timeoutMs, TimeUnit.MILLISECONDS)
-                && flushThread.awaitTermination(timeoutMs, TimeUnit.MILLISECONDS);
+        return writes.awaitStopped(timeoutMs);
     }
 
     @Override
@@ -137,23 +123,23 @@ final class AppliedLog implements ReplicatedLog {
 
     @Override
     public CompletableFuture<Void> write(long term, long index, ByteBuffer table, ByteBuffer body) {
-        writesWaiting.incrementAndGet();
-        CompletableFuture<Void> written =
-                onDisk(
-                        logThread,
-                        () -> {
-                            awaitRoom();
-                            log.append(term, index, table, body, !ledElsewhere());
-                            LogPosition position = new LogPosition(term, index);
-                            lastWritten = position;
-                            if (writesWaiting.decrementAndGet() == 0
-                                    && body.remaining() <= FLUSHED_AT_ONCE_BYTES_MAX) {
-                                log.flush();
-                                lastFlushed = position;
-                            }
-                        });
-        lastWrite = written;
-        return written;
+        return writes.write(
+                new LogPosition(term, index),
+                body.remaining(),
+                () -> {
+                    awaitRoom();
+                    log.append(term, index, table, body, !ledElsewhere());
+                });
+    }
+
+    @Override
+    public Executor thread() {
+        return writes.thread();
+    }
+
+    @Override
+    public void afterFlush(DiskWork work) {
+        writes.afterFlush(work);
     }
 
     /// The leader has a disk of its own and knows nothing of this one. A write that fails ends the
@@ -168,56 +154,25 @@ final class AppliedLog implements ReplicatedLog {
         }
     }
 
-    private interface DiskWork {
-        void run() throws IOException;
-    }
-
-    /// On a thread that nobody interrupts.
-    ///
-    /// @return fails with an [UncheckedIOException] when the disk does
-    private static CompletableFuture<Void> onDisk(Executor thread, DiskWork work) {
-        return CompletableFuture.runAsync(
-                () -> {
-                    try {
-                        work.run();
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
-                },
-                thread);
-    }
-
     private boolean ledElsewhere() {
         return writer.leadership() instanceof Leadership.Elsewhere;
     }
 
-    /// Not on the log's thread: the next frames are written while the last ones are made durable.
-    /// Not on Ratis's own thread either: it may be interrupted, which would close the file, and it
-    /// flushes Raft's log meanwhile. Every broker answers clients from its own copy of the
-    /// metadata.
+    /// Every broker answers clients from its own copy of the metadata.
     @Override
     public boolean commitsAreUrgent() {
         return setup.shard().isMetadata();
     }
 
+    /// The metadata's listeners make a new image of the cluster for each frame.
     @Override
-    public CompletableFuture<Void> flush(long index) {
-        return lastWrite.thenCompose(_ -> {
-            LogPosition flushed = lastFlushed;
-            if (flushed != null && flushed.equals(lastWritten)) {
-                writer.flushed(flushed);
-                return CompletableFuture.allOf();
-            }
-            return onDisk(
-                    flushThread,
-                    () -> {
-                        LogPosition covered = lastWritten;
-                        log.flush();
-                        if (covered != null) {
-                            writer.flushed(covered);
-                        }
-                    });
-        });
+    public boolean appliesQuickly() {
+        return !setup.shard().isMetadata();
+    }
+
+    @Override
+    public CompletableFuture<Void> flush() {
+        return writes.flush();
     }
 
     @Override
@@ -225,26 +180,33 @@ final class AppliedLog implements ReplicatedLog {
         return log.findWhole(term, index).isPresent();
     }
 
-    /// Ratis reads what it sends to a follower as soon as the entry is in its log, which may be
-    /// before the frame is in ours: then the read comes behind the writes that wait.
     @Override
-    public CompletableFuture<ByteBuffer> read(long term, long index) {
-        if (isWritten(term, index)) {
-            return CompletableFuture.supplyAsync(() -> readBody(term, index), setup.background());
-        }
-        return onDisk(logThread, () -> {})
-                .thenApplyAsync(_ -> readBody(term, index), setup.background());
+    public long framesEnd() {
+        return log.endIndex();
     }
 
-    private boolean isWritten(long term, long index) {
-        LogPosition last = lastWritten;
-        return last != null
-                && (term < last.term() || (term == last.term() && index <= last.index()));
+    @Override
+    public OptionalInt bytesOf(long term, long index) {
+        return log.find(term, index).stream()
+                .mapToInt(at -> at.tableLength() + at.bodyLength())
+                .findAny();
     }
 
-    private ByteBuffer readBody(long term, long index) {
+    @Override
+    public ByteBuffer table(long term, long index) throws IOException {
+        return log.readTableBytes(log.placeOf(term, index));
+    }
+
+    @Override
+    public CompletableFuture<StoredFrame> read(long term, long index) {
+        return writes.whenWritten(term, index)
+                .thenApplyAsync(_ -> stored(term, index), setup.background());
+    }
+
+    private StoredFrame stored(long term, long index) {
         try {
-            return log.readBody(term, index);
+            FrameLocation at = log.placeOf(term, index);
+            return new StoredFrame(log.readTableBytes(at), log.readBody(at));
         } catch (IOException | CorruptObjectException e) {
             throw new CompletionException(
                     new FrameReadException(

@@ -11,7 +11,6 @@ import io.varve.manifest.PartitionId;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.OptionalLong;
 
 /// Makes room on local disk: moves each partition's local start as its local retention says, and
 /// frees files of the shard log.
@@ -20,8 +19,7 @@ import java.util.OptionalLong;
 /// goes only when the floor is past its highest index (dead frames included) and Raft's log starts
 /// behind it, which is purged first. In the normal case all of its records are also in segment
 /// objects and past their local retention; under disk pressure the floor is enough, because the
-/// journals up to it hold them. Because Raft lets go of whole closed segments only, one is closed
-/// when the shard log has begun another file.
+/// journals up to it hold them.
 ///
 /// Owner: the one thread that steps it.
 public final class HotRetention {
@@ -32,25 +30,17 @@ public final class HotRetention {
     private final LocalRetention retention;
     private final InstantSource clock;
 
-    /// When the newest file of the shard log is another, Raft's log begins another segment too.
-    private OptionalLong newestFile;
-
     public HotRetention(
             LocalShard shard, ShardLog log, LocalRetention retention, InstantSource clock) {
         this.shard = shard;
         this.log = log;
         this.retention = retention;
         this.clock = clock;
-        this.newestFile = log.newestFile();
     }
 
     /// Frees at most one file.
     public StepResult step() {
-        OptionalLong newest = log.newestFile();
-        if (!newest.equals(newestFile)) {
-            shard.closeRaftSegment();
-            newestFile = newest;
-        }
+
         long nowMs = clock.millis();
         WriteTimes written = new WriteTimes(log, shard.appliedEndIndex());
         for (PartitionReplica partition : shard.state().partitions()) {
@@ -127,15 +117,9 @@ public final class HotRetention {
     }
 
     private StepResult free(LogFileFacts file) {
-        long start = shard.raftLogStart().orElse(0);
-        if (start <= file.highestIndex()) {
-            // Up to the floor, not only up to the file: a Raft segment goes as a whole, and may
-            // reach over many files.
-            shard.purgeBelow(Long.MAX_VALUE);
-            if (shard.raftLogStart().orElse(0) <= file.highestIndex()) {
-                return new StepResult.Idle(
-                        IDLE_MS); // Raft lets go of whole segments only: the next ones will do
-            }
+        shard.purgeBelow(file.highestIndex() + 1);
+        if (shard.raftLogStart().orElse(0) <= file.highestIndex()) {
+            return new StepResult.Idle(IDLE_MS); // its group is not open, or takes a checkpoint
         }
         boolean erases = file.partitions().stream().anyMatch(part -> retention.erases(part.id()));
         try {

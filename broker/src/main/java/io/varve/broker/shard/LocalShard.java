@@ -3,6 +3,7 @@ package io.varve.broker.shard;
 
 import io.varve.broker.log.ShardCommand;
 import io.varve.broker.log.ShardLog;
+import io.varve.broker.raft.LogThreads;
 import io.varve.broker.raft.RaftGroup;
 import io.varve.broker.raft.RaftGroupHandle;
 import io.varve.broker.raft.RaftGroups;
@@ -87,7 +88,7 @@ public final class LocalShard implements Shard, AutoCloseable {
                 setup,
                 log,
                 null,
-                Executors.newSingleThreadExecutor(setup.threads()),
+                LogThreads.create(setup.threads()),
                 Executors.newSingleThreadExecutor(setup.threads()));
     }
 
@@ -462,12 +463,6 @@ public final class LocalShard implements Shard, AutoCloseable {
         if (last >= 0) {
             group.purge(last);
         }
-    }
-
-    /// Ends a segment of Raft's log here, so that files of the shard log do not wait until half a
-    /// megabyte of headers is full.
-    void closeRaftSegment() {
-        group.closeSegment();
     }
 
     /// First index that Raft's log holds here; nothing is known before the group is open.

@@ -9,11 +9,10 @@ import java.time.Duration;
 /// @param queueRequestsMax, queueBytesMax appends and commands that wait for the writer; beyond:
 ///   refused
 /// @param framesInFlightMax, bytesInFlightMax frames handed to Raft and not applied; beyond: the
-///   queue waits. Far below Ratis's own limits, because Ratis leaks a permit for each write that it
-///   refuses there
+///   queue waits
 /// @param pipelinedFramesMax while so many frames are in flight, batches of producers that do not
 ///   fill another one wait: what arrives meanwhile shares a frame with them, and a frame costs each
-///   replica half a millisecond of processor time and two flushes
+///   replica a flush and several wake-ups
 /// @param frameBytesTarget a frame is closed when it holds this much; one larger batch is a frame
 ///   of its own. With its table it must fit what brokers of every version take: 4 MiB
 /// @param entryBytesMax largest frame that Raft takes, table and body

@@ -19,8 +19,10 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -74,6 +76,10 @@ public final class ShardWriter implements Runnable {
 
     private final LinkedBlockingQueue<Event> inbox =
             new LinkedBlockingQueue<>(); // bounded by the counters below
+
+    /// Frames whose end is known. The writer is woken for them only when it has something to do.
+    private final Queue<Event.Done> finished = new ConcurrentLinkedQueue<>();
+
     private final AtomicInteger queuedRequests = new AtomicInteger();
     private final AtomicLong queuedBytes = new AtomicLong();
     private final CopyOnWriteArrayList<ShardListener> listeners = new CopyOnWriteArrayList<>();
@@ -99,7 +105,9 @@ public final class ShardWriter implements Runnable {
     private sealed interface Event {
         record Arrived(List<Pending> requests) implements Event {}
 
-        record Done(Frame frame, long index, Frame.End end) implements Event {}
+        record Done(Frame frame, long index, Frame.End end, long atNs) {}
+
+        record Finished() implements Event {}
 
         record RoleHint() implements Event {}
 
@@ -319,6 +327,7 @@ public final class ShardWriter implements Runnable {
                 break;
             }
         }
+        takeFinished();
         if (first == null || leading == null) {
             lookAtRole();
         }
@@ -351,7 +360,7 @@ public final class ShardWriter implements Runnable {
     private void handle(Event event) {
         switch (event) {
             case Event.Arrived(List<Pending> requests) -> requests.forEach(this::arrived);
-            case Event.Done done -> done(done);
+            case Event.Finished _ -> {}
             case Event.RoleHint hint -> lookAtRole();
             case Event.Listen(ShardListener listener) -> {
                 listeners.add(listener);
@@ -490,6 +499,12 @@ public final class ShardWriter implements Runnable {
         queuedBytes.addAndGet(-pending.sizeInBytes());
     }
 
+    private void takeFinished() {
+        for (Event.Done done = finished.poll(); done != null; done = finished.poll()) {
+            done(done);
+        }
+    }
+
     private void done(Event.Done done) {
         if (done.frame().leadership() != leading || leading == null) {
             return; // of a leadership that is over: its waiters were answered when it ended
@@ -499,7 +514,7 @@ public final class ShardWriter implements Runnable {
         leading.done(done.frame());
         switch (done.end()) {
             case Frame.End.Applied(ShardState.Result result) -> {
-                commitTimes.accept(nanos.getAsLong() - done.frame().submittedNs());
+                commitTimes.accept(done.atNs() - done.frame().submittedNs());
                 if (result.droppedAny()) {
                     abandon(
                             "slice dropped at apply: index="
@@ -703,7 +718,13 @@ public final class ShardWriter implements Runnable {
 
     private void ended(Frame frame, long index, Frame.End end) {
         if (frame.end().complete(end)) {
-            inbox.add(new Event.Done(frame, index, end));
+            finished.add(new Event.Done(frame, index, end, nanos.getAsLong()));
+            // A request that is counted later wakes the writer itself.
+            if (queuedRequests.get() > 0
+                    || !(end instanceof Frame.End.Applied(ShardState.Result result))
+                    || result.droppedAny()) {
+                inbox.add(new Event.Finished());
+            }
         }
     }
 

@@ -37,6 +37,21 @@ class DataDirectoryTest {
     }
 
     @Test
+    void aDirectoryOfFormatOneOpensAndIsThenRefusedByOlderVersions() throws Exception {
+        Path file = temp.resolve("varve.properties");
+        try (DataDirectory directory = DataDirectory.open(temp)) {
+            directory.format(IDENTITY);
+            Files.writeString(file, Files.readString(file).replace("format=2", "format=1"));
+            assertThat(directory.identity()).contains(IDENTITY);
+
+            directory.raiseFormat();
+
+            assertThat(Files.readAllLines(file)).contains("format=2");
+            assertThat(directory.identity()).contains(IDENTITY);
+        }
+    }
+
+    @Test
     void isUsedByOneBrokerAtATime() throws Exception {
         try (DataDirectory first = DataDirectory.open(temp)) {
             assertThat(first.identity()).isEmpty();

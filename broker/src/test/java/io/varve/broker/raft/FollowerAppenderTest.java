@@ -5,8 +5,10 @@ import static io.varve.broker.raft.ThreePeers.BODY_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,11 +38,23 @@ class FollowerAppenderTest {
         int leader = peers.leader();
         peers.awaitConnections(leader);
         peers.assertAllHaveTheSame();
-        peers.looks.set(0);
+        long before = appendersProcessorMs();
 
         stopUntilMissed((leader + 1) % 3, leader);
 
-        assertThat(peers.looks.get()).isLessThan(1_000);
+        assertThat(appendersProcessorMs() - before).isLessThan(MISSED_MS / 3);
+    }
+
+    private static long appendersProcessorMs() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread ->
+                        thread.getName().contains(RaftGroupId.valueOf(ThreePeers.GROUP).toString())
+                                && thread.getName()
+                                        .contains(FollowerAppender.class.getSimpleName()))
+                .mapToLong(thread ->
+                        ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId())
+                                / 1_000_000)
+                .sum();
     }
 
     @Test
@@ -50,15 +64,16 @@ class FollowerAppenderTest {
         int away = (leader + 1) % 3;
         peers.awaitConnections(leader);
         stopUntilMissed(away, leader);
-        peers.offeredTo.clear();
+        RaftNode.SentEntries before = peers.nodes.get(leader).sentEntries();
 
         for (int i = 0; i < 10; i++) {
             peers.submit(leader, BODY_BYTES);
         }
 
-        assertThat(peers.offeredTo)
-                .isNotEmpty()
-                .doesNotContain("127.0.0.1:" + peers.members.get(away).port());
+        RaftNode.SentEntries after = peers.nodes.get(leader).sentEntries();
+        assertThat(after.overLines() + after.overGrpc() - before.overLines() - before.overGrpc())
+                .as("to the other one")
+                .isBetween(10L, 19L);
     }
 
     private void stopUntilMissed(int follower, int leader) throws IOException {

@@ -1,40 +1,62 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.raft;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 
 /// Frames in memory, which outlive their peer's process.
 final class KeptFrames implements ReplicatedLog {
+    final ExecutorService thread =
+            LogThreads.create(Thread.ofPlatform().daemon().name("kept-frames").factory());
+    final Map<LogPosition, ByteBuffer> tables;
+    volatile Optional<LogPosition> floor = Optional.empty();
+
+    /// Flushes wait for it.
+    volatile CompletableFuture<Void> disk = CompletableFuture.allOf();
+
     final Map<LogPosition, ByteBuffer> bodies;
     final List<LogPosition> applied = Collections.synchronizedList(new ArrayList<>());
+
     final Queue<LogPosition> holes = new ConcurrentLinkedQueue<>();
 
     KeptFrames() {
         bodies = new ConcurrentHashMap<>();
+        tables = new ConcurrentHashMap<>();
     }
 
     KeptFrames(KeptFrames before) {
         bodies = before.bodies;
+        tables = before.tables;
+        before.thread.shutdown();
     }
 
     @Override
     public Optional<LogPosition> snapshot() {
-        return Optional.empty();
+        return floor;
     }
 
     @Override
     public CompletableFuture<Void> write(long term, long index, ByteBuffer table, ByteBuffer body) {
+        tables.put(new LogPosition(term, index), table.slice());
         bodies.put(new LogPosition(term, index), body.slice());
         return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public boolean appliesQuickly() {
+        return true;
     }
 
     @Override
@@ -43,19 +65,62 @@ final class KeptFrames implements ReplicatedLog {
     }
 
     @Override
-    public CompletableFuture<Void> flush(long index) {
-        return CompletableFuture.completedFuture(null);
+    public Executor thread() {
+        return thread;
+    }
+
+    @Override
+    public void afterFlush(DiskWork work) {
+        try {
+            work.run();
+        } catch (IOException e) {
+            disk = CompletableFuture.failedFuture(e);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> flush() {
+        return disk.thenRunAsync(() -> {}, thread);
     }
 
     @Override
     public boolean holds(long term, long index) {
-        return true;
+        return bodies.containsKey(new LogPosition(term, index));
     }
 
     @Override
-    public CompletableFuture<ByteBuffer> read(long term, long index) {
-        return CompletableFuture.completedFuture(
-                bodies.get(new LogPosition(term, index)).duplicate());
+    public long framesEnd() {
+        return bodies.keySet().stream().mapToLong(LogPosition::index).max().orElse(-1) + 1;
+    }
+
+    @Override
+    public OptionalInt bytesOf(long term, long index) {
+        return holds(term, index)
+                ? OptionalInt.of(table(term, index).remaining() + body(term, index).remaining())
+                : OptionalInt.empty();
+    }
+
+    @Override
+    public ByteBuffer table(long term, long index) {
+        return tables.get(new LogPosition(term, index)).duplicate();
+    }
+
+    private ByteBuffer body(long term, long index) {
+        return bodies.get(new LogPosition(term, index)).duplicate();
+    }
+
+    @Override
+    public CompletableFuture<StoredFrame> read(long term, long index) {
+        return CompletableFuture.supplyAsync(
+                () -> new StoredFrame(table(term, index), body(term, index)));
+    }
+
+    /// Frames `[from, end)` of a term, as if they had been written.
+    KeptFrames with(long term, long from, long end) {
+        for (long index = from; index < end; index++) {
+            var _ = write(term, index, ByteBuffer.allocate(8), ByteBuffer.allocate(8));
+        }
+        return this;
     }
 
     @Override

@@ -81,31 +81,6 @@ class SilentPeersTest {
 
     @Test
     @Tag("long")
-    void aSilentConnectionForBodiesIsEndedByBothSidesAndAQuietOneIsKept() throws Exception {
-        peers.startThree();
-        int leader = peers.leader();
-        peers.awaitConnections(leader);
-        Connection lost = forBodiesTo((leader + 1) % 3);
-        Connection quiet = forBodiesTo((leader + 2) % 3);
-        await(() -> lost.answeredBytes.get() > BodyProtocol.HELLO_BYTES + 1);
-
-        lost.silent = true;
-
-        await(() -> lost.closedByCaller && lost.closedByListener);
-        assertThat(quiet.closedByCaller || quiet.closedByListener).isFalse();
-        peers.awaitConnections(peers.leader());
-        peers.assertAllHaveTheSame();
-    }
-
-    private Connection forBodiesTo(int follower) {
-        return relays.get(follower).connections.stream()
-                .filter(connection -> connection.forBodies)
-                .findFirst()
-                .orElseThrow();
-    }
-
-    @Test
-    @Tag("long")
     void aCallOverASilentConnectionFailsAndASlowAnswerIsWaitedFor() throws Exception {
         CompletableFuture<byte[]> slowAnswer = new CompletableFuture<>();
         RaftSettings settings =

@@ -12,14 +12,23 @@ import java.util.concurrent.atomic.AtomicLong;
 /// A way to a port of the loopback whose connections can go silent: from then on they swallow all
 /// bytes. New connections work. Thread-safe.
 final class SilentRelay implements AutoCloseable {
+    /// The listener does not know the first word of a line, as that of an older broker.
+    volatile boolean hidesLines;
+
+    final int target;
+
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     final List<Connection> connections = new CopyOnWriteArrayList<>();
 
-    static final class Connection {
+    final class Connection {
         private final Socket near;
         private final Socket far;
         volatile boolean silent;
-        volatile boolean forBodies;
+        volatile boolean isLine;
+
+        /// The next bytes of the caller arrive with a wrong bit.
+        volatile boolean damagesNext;
+
         volatile boolean closedByCaller;
         volatile boolean closedByListener;
         final AtomicLong answeredBytes = new AtomicLong();
@@ -37,7 +46,11 @@ final class SilentRelay implements AutoCloseable {
                     if (from.equals(far)) {
                         answeredBytes.addAndGet(count);
                     } else if (first) {
-                        forBodies = bytes[0] == BodyProtocol.hello()[0];
+                        isLine = bytes[0] == LineProtocol.hello()[0];
+                        bytes[1] ^= (byte) (isLine && hidesLines ? 1 : 0);
+                    } else if (damagesNext) {
+                        damagesNext = false;
+                        bytes[count - 1] ^= 1;
                     }
                     if (!silent) {
                         to.getOutputStream().write(bytes, 0, count);
@@ -58,6 +71,7 @@ final class SilentRelay implements AutoCloseable {
     }
 
     SilentRelay(int target) throws IOException {
+        this.target = target;
         Thread.ofVirtual().start(() -> accept(target));
     }
 

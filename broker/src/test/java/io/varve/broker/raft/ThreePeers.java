@@ -9,74 +9,33 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
-/// Three Raft peers on loopback ports, with connections for bodies that a test can watch and spoil.
+/// Three Raft peers on loopback ports.
 final class ThreePeers implements AutoCloseable {
     static final UUID GROUP = new UUID(1, 2);
     static final int BODY_BYTES = 300_000;
 
     private final Path directory;
-    private final List<KeptFrames> logs = new ArrayList<>();
+    final List<KeptFrames> logs = new ArrayList<>();
     final List<RaftNode> nodes = new ArrayList<>();
     final List<RaftGroupHandle> groups = new ArrayList<>();
     final List<RaftMember> members = new ArrayList<>();
     private final Queue<String> fatals = new ConcurrentLinkedQueue<>();
     private final Random random = new Random(18);
-    BodyRoad road = BodyRoad.GOOD;
-    final AtomicInteger sent = new AtomicInteger();
-
-    /// Addresses of followers: one for each body that a leader has for one.
-    final Queue<String> offeredTo = new ConcurrentLinkedQueue<>();
-
-    /// How often leaders looked whether a follower can take more.
-    final AtomicInteger looks = new AtomicInteger();
-
-    /// What becomes of a body that a leader gives to its connection; returns what arrives.
-    interface BodyRoad {
-        BodyRoad GOOD = (nth, body) -> Optional.of(body);
-
-        Optional<ByteString> travel(int nth, ByteString body);
-    }
 
     @Nullable PeerTls tls;
 
     /// Gives the address at which others reach a peer.
     UnaryOperator<RaftMember> reachedAt = UnaryOperator.identity();
-
-    private final class TestSender extends BodySender {
-        TestSender() {
-            super(PeerTls.outgoing(tls));
-        }
-
-        @Override
-        boolean send(String address, BodyPlace place, ByteString body) {
-            offeredTo.add(address);
-            Optional<ByteString> arrives = road.travel(sent.get(), body);
-            boolean taken = arrives.isEmpty() || super.send(address, place, arrives.get());
-            if (taken) {
-                sent.incrementAndGet();
-            }
-            return taken;
-        }
-
-        @Override
-        boolean isBusy(String address) {
-            looks.incrementAndGet();
-            return super.isBusy(address);
-        }
-    }
 
     ThreePeers(Path directory) {
         this.directory = directory;
@@ -87,6 +46,7 @@ final class ThreePeers implements AutoCloseable {
         for (RaftNode node : nodes) {
             node.close();
         }
+        logs.forEach(log -> log.thread.shutdown());
     }
 
     void startThree() throws IOException {
@@ -116,8 +76,7 @@ final class ThreePeers implements AutoCloseable {
                         Duration.ofMillis(100),
                         Duration.ofMillis(300),
                         2 << 20);
-        RaftNode node =
-                new RaftNode(settings, (fact, cause) -> fatals.add(fact), new TestSender(), tls);
+        RaftNode node = RaftNode.create(settings, (fact, cause) -> fatals.add(fact), tls);
         logs.set(i, new KeptFrames(logs.get(i)));
         node.register(GROUP, logs.get(i));
         node.start();
@@ -144,15 +103,20 @@ final class ThreePeers implements AutoCloseable {
                         found -> found >= 0);
     }
 
-    /// The first large frames go through Raft, until both followers have said that they take
-    /// bodies.
+    /// The first frames go over gRPC, until both followers have their lines.
     void awaitConnections(int leader) {
         Awaitility.await()
-                .atMost(30, TimeUnit.SECONDS)
+                .pollInterval(Duration.ofMillis(10))
+                .atMost(90, TimeUnit.SECONDS)
                 .until(() -> {
-                    int before = sent.get();
-                    submit(leader, FollowerBodies.BYTES_MIN);
-                    return sent.get() == before + 2;
+                    RaftNode.SentEntries before = nodes.get(leader).sentEntries();
+                    submit(leader, 100);
+                    assertAllHaveTheSame();
+                    return nodes.get(leader)
+                            .sentEntries()
+                            .equals(
+                                    new RaftNode.SentEntries(
+                                            before.overLines() + 2, before.overGrpc()));
                 });
     }
 
@@ -167,6 +131,7 @@ final class ThreePeers implements AutoCloseable {
         assertThat(groups.get(leader).submit(ByteBuffer.allocate(8), body(bytes), frame)).isEmpty();
         LogPosition position = frame.position.get(20, TimeUnit.SECONDS);
         Awaitility.await()
+                .pollInterval(Duration.ofMillis(2))
                 .atMost(20, TimeUnit.SECONDS)
                 .until(() -> logs.get(leader).applied.contains(position));
     }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Peers at different steps from plaintext to TLS: Raft's messages, bodies and other calls.
+/// Peers at different steps from plaintext to TLS: Raft's messages, lines and other calls.
 class TlsStepsTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

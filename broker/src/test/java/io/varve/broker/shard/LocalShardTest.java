@@ -13,6 +13,7 @@ import io.varve.broker.state.CommandOutcome;
 import io.varve.broker.write.AppendOutcome;
 import io.varve.broker.write.AppendTicket;
 import io.varve.broker.write.TestBatches;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.OptionalLong;
@@ -58,17 +59,16 @@ class LocalShardTest {
             CompletableFuture<Void> written =
                     link.write(1_000, 1_000, ByteBuffer.allocate(0), body.duplicate());
 
-            CompletableFuture<ByteBuffer> read = link.read(1_000, 1_000);
+            CompletableFuture<ReplicatedLog.StoredFrame> read = link.read(1_000, 1_000);
             assertThatThrownBy(() -> read.get(300, TimeUnit.MILLISECONDS))
                     .isInstanceOf(TimeoutException.class);
             mayWrite.countDown();
 
-            assertThat(get(read)).isEqualTo(body);
+            assertThat(get(read).body()).isEqualTo(body);
             assertThat(written).isCompleted();
         }
     }
 
-    /// Ratis asks for the flush as soon as its own entry is written, and answers for both.
     @Test
     void aFlushWaitsForTheWritesBeforeIt() throws Exception {
         ForgetfulDisk disk = new ForgetfulDisk(new Random(7));
@@ -79,7 +79,7 @@ class LocalShardTest {
             CompletableFuture<Void> written =
                     link.write(1_000, 1_000, ByteBuffer.allocate(0), ByteBuffer.allocate(3));
 
-            CompletableFuture<Void> flushed = link.flush(1_000);
+            CompletableFuture<Void> flushed = link.flush();
             assertThat(written).isNotDone();
             assertThat(flushed).isNotDone();
             mayWrite.countDown();
@@ -87,6 +87,41 @@ class LocalShardTest {
             get(flushed);
             assertThat(written).isCompleted();
             assertThat(link.holds(1_000, 1_000)).isTrue();
+        }
+    }
+
+    @Test
+    void nothingCountsAfterAWriteThatFailed() throws Exception {
+        try (ShardBroker broker = ShardBroker.single(directory, new ForgetfulDisk(new Random(7)))) {
+            ReplicatedLog link = broker.shard.replicatedLog();
+
+            link.afterFlush(() -> {
+                throw new IOException("no space left");
+            });
+            var _ = link.write(1_000, 1_000, ByteBuffer.allocate(0), ByteBuffer.allocate(3));
+
+            assertThatThrownBy(() -> get(link.flush())).hasRootCauseMessage("no space left");
+            assertThat(link.holds(1_000, 1_000)).isFalse();
+        }
+    }
+
+    @Test
+    void noMoreFramesAreUnflushedThanAStartHasInDoubt() throws Exception {
+        ForgetfulDisk disk = new ForgetfulDisk(new Random(7));
+        try (ShardBroker broker = ShardBroker.single(directory, disk)) {
+            ReplicatedLog link = broker.shard.replicatedLog();
+            long before = broker.log.counters().flushes();
+            CountDownLatch mayWrite = new CountDownLatch(1);
+            disk.holdWrites(mayWrite);
+            CompletableFuture<Void> last = CompletableFuture.allOf();
+            for (int i = 0; i < 3 * ReplicatedLog.UNFLUSHED_FRAMES_MAX; i++) {
+                last = link.write(1_000, 1_000 + i, ByteBuffer.allocate(0), ByteBuffer.allocate(3));
+            }
+
+            mayWrite.countDown();
+            get(last);
+
+            assertThat(broker.log.counters().flushes() - before).isEqualTo(3);
         }
     }
 

@@ -88,7 +88,7 @@ class ShardTrapsTest {
                     .until(() -> !broker.fatal.facts.isEmpty());
 
             assertThat(broker.fatal.facts)
-                    .anySatisfy(fact -> assertThat(fact).contains("write of a frame failed"));
+                    .anySatisfy(fact -> assertThat(fact).contains("append failed"));
             assertThat(lost.done().getNow(null) instanceof AppendOutcome.Appended).isFalse();
         }
     }
@@ -239,7 +239,7 @@ class ShardTrapsTest {
     }
 
     @Test
-    void manyWritesAtOnceStayBelowRatissLimits() throws Exception {
+    void manyWritesAtOnceAreAllAnswered() throws Exception {
         try (ShardBroker broker = ShardBroker.single(directory, disk)) {
             broker.open(P0);
             List<AppendTicket> tickets = new ArrayList<>();

@@ -8,6 +8,7 @@ import io.varve.broker.raft.LogPosition;
 import io.varve.broker.raft.RaftGroup;
 import io.varve.broker.raft.RaftPeerName;
 import io.varve.broker.raft.RaftRole;
+import io.varve.broker.raft.ReplicatedLog;
 import io.varve.broker.shard.HotRetention;
 import io.varve.broker.shard.LocalShard;
 import io.varve.broker.shard.ShardSetup;
@@ -28,7 +29,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +40,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the simulation.
 final class SimulatedReplica implements RaftGroup {
-    private static final int SEGMENT_ENTRIES = 12;
 
     final int number;
     final ShardId shardId;
@@ -53,7 +52,7 @@ final class SimulatedReplica implements RaftGroup {
 
     // What survives a crash.
     private final ArrayList<RaftEntry> entries = new ArrayList<>();
-    private final TreeSet<Long> closedEnds = new TreeSet<>();
+
     private long logStart;
     private long term;
     private long onDiskEnd;
@@ -221,7 +220,7 @@ final class SimulatedReplica implements RaftGroup {
 
     private void restartLogAt(long index) {
         entries.clear();
-        closedEnds.clear();
+
         logStart = index;
         onDiskEnd = index;
     }
@@ -246,7 +245,6 @@ final class SimulatedReplica implements RaftGroup {
         while (end() > newEnd) {
             entries.removeLast();
         }
-        closedEnds.tailSet(newEnd, false).clear();
     }
 
     // --- Raft's log
@@ -303,26 +301,16 @@ final class SimulatedReplica implements RaftGroup {
             throw new AssertionError(
                     "purged above the floor: lastIndex=" + lastIndex + ", floorEnd=" + floorEnd);
         }
-        Long newStart = closedEnds.floor(lastIndex + 1);
-        world.tally.count(Tally.What.LOG_PURGES, newStart != null && logStart < newStart ? 1 : 0);
-        while (newStart != null && logStart < newStart) {
+        long newStart = Math.min(lastIndex + 1, end());
+        world.tally.count(Tally.What.LOG_PURGES, logStart < newStart ? 1 : 0);
+        while (logStart < newStart) {
             entries.removeFirst();
             logStart++;
         }
     }
 
-    @Override
-    public void closeSegment() {
-        if (!entries.isEmpty()) {
-            closedEnds.add(end());
-        }
-    }
-
     private void add(RaftEntry entry) {
         entries.add(entry);
-        if (end() % SEGMENT_ENTRIES == 0) {
-            closedEnds.add(end());
-        }
     }
 
     // --- leading
@@ -443,7 +431,11 @@ final class SimulatedReplica implements RaftGroup {
     /// What a follower is sent; read from this replica's disk.
     Optional<ByteBuffer> body(RaftEntry entry) {
         CompletableFuture<ByteBuffer> read =
-                running().shard.replicated().read(entry.term(), entry.index());
+                running()
+                        .shard
+                        .replicated()
+                        .read(entry.term(), entry.index())
+                        .thenApply(ReplicatedLog.StoredFrame::body);
         runBackground();
         return done(read, "read of " + entry.index())
                 ? Optional.of(read.resultNow())
@@ -475,7 +467,7 @@ final class SimulatedReplica implements RaftGroup {
     void flush() {
         Running now = running();
         long last = end();
-        if (last > now.flushedEnd && done(now.shard.replicated().flush(last - 1), "flush")) {
+        if (last > now.flushedEnd && done(now.shard.replicated().flush(), "flush")) {
             now.flushedEnd = last;
         }
     }

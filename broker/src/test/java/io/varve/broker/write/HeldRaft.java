@@ -85,9 +85,6 @@ final class HeldRaft implements RaftGroup {
     public void purge(long lastIndex) {}
 
     @Override
-    public void closeSegment() {}
-
-    @Override
     public OptionalLong logStart() {
         return OptionalLong.of(0);
     }

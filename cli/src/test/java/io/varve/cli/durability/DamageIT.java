@@ -166,7 +166,7 @@ class DamageIT {
                     .contains("varve recover run --cluster");
         }
         try (BrokerNode broker = cluster.copy("raft-log")) {
-            for (Path log : Folders.files(broker.data(), ".*/raft/.*/log_inprogress_.*")) {
+            for (Path log : Folders.files(broker.data(), ".*/raft/.*/log_outline")) {
                 Folders.flip(log, 60);
             }
 

@@ -2,11 +2,9 @@
 package io.varve.cli.durability;
 
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Holds a broker's system calls against what an acknowledgement promises. For a request that
@@ -15,26 +13,20 @@ import java.util.regex.Pattern;
 /// ```
 /// request read from the connection
 ///   -> frame with the mark written to a file of the shard log -> that file flushed
-///   -> entry with that frame's table written to Raft's log    -> that file flushed
 ///     -> answer written to the connection
 /// ```
 ///
-/// Each arrow is: the one was over before the other began. The two logs go side by side. Immutable.
+/// Each arrow is: the one was over before the other began. The frame is its entry of Raft too.
+/// Immutable.
 final class FlushOrder {
-    private static final Pattern PIECE = Pattern.compile("\"((?:\\\\x[0-9a-f]{2})*)\"");
-
-    /// Shorter pieces of a write say too little to know an entry by them.
-    private static final int PIECE_CHARS_MIN = 32 * "\\x00".length();
 
     private final List<SystemCall> calls;
     private final Pattern shardLog;
-    private final Pattern raftLog;
 
-    /// @param shardLog, raftLog how the paths of these files look
-    FlushOrder(List<SystemCall> calls, Pattern shardLog, Pattern raftLog) {
+    /// @param shardLog how the paths of its files look
+    FlushOrder(List<SystemCall> calls, Pattern shardLog) {
         this.calls = List.copyOf(calls);
         this.shardLog = shardLog;
-        this.raftLog = raftLog;
     }
 
     /// What is wrong with the request that carries this mark; empty if nothing is.
@@ -73,22 +65,6 @@ final class FlushOrder {
                             + ", mark="
                             + mark);
         }
-        List<String> pieces = pieces(frame.get());
-        Optional<SystemCall> entry =
-                first(call ->
-                        call.writes()
-                                && raftLog.matcher(call.target()).find()
-                                && pieces.stream().anyMatch(call.text()::contains));
-        if (entry.isEmpty() || !done(entry.get(), answer)) {
-            return Optional.of("Raft's entry not written before the answer to " + mark);
-        }
-        if (flushAfter(entry.get(), answer).isEmpty()) {
-            return Optional.of(
-                    "Raft's log not flushed between entry and answer: file="
-                            + entry.get().target()
-                            + ", mark="
-                            + mark);
-        }
         return Optional.empty();
     }
 
@@ -107,18 +83,6 @@ final class FlushOrder {
 
     private Optional<SystemCall> first(Predicate<SystemCall> wanted) {
         return calls.stream().filter(wanted).findFirst();
-    }
-
-    /// The buffers of a write.
-    private static List<String> pieces(SystemCall write) {
-        List<String> pieces = new ArrayList<>();
-        Matcher piece = PIECE.matcher(write.text());
-        while (piece.find()) {
-            if (piece.group(1).length() >= PIECE_CHARS_MIN) {
-                pieces.add(piece.group(1));
-            }
-        }
-        return pieces;
     }
 
     /// As `strace -xx` prints it.

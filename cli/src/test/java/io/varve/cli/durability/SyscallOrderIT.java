@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SyscallOrderIT {
     private static final int RECORDS = 20;
     private static final Pattern SHARD_LOG = Pattern.compile("/data/shards/.*\\.log$");
-    private static final Pattern RAFT_LOG = Pattern.compile("/data/raft/.*/log_inprogress_\\d+$");
+
     private static final Duration TRACE_LIMIT = Duration.ofSeconds(20);
 
     /// Long enough for a request's and a frame's headers with the mark behind them.
@@ -51,7 +51,7 @@ class SyscallOrderIT {
         }
 
         List<SystemCall> calls = SystemCall.parse(Files.readAllLines(trace));
-        FlushOrder order = new FlushOrder(calls, SHARD_LOG, RAFT_LOG);
+        FlushOrder order = new FlushOrder(calls, SHARD_LOG);
         assertThat(marks).hasSize(RECORDS);
         assertThat(marks.stream().map(order::violation).flatMap(Optional::stream)).isEmpty();
         System.out.printf("syscall order: records=%d, calls=%d%n", RECORDS, calls.size());
