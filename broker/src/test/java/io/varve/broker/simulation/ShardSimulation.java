@@ -115,7 +115,7 @@ final class ShardSimulation {
     ///
     /// @return what, for the message of a failure
     String event() throws IOException {
-        return switch (random.nextInt(49)) {
+        return switch (random.nextInt(50)) {
             case 0, 1, 2, 3 -> write();
             case 4, 5, 6, 7, 8, 9, 10, 11 -> writeMuch();
             case 12, 13 -> groupSteps();
@@ -133,11 +133,11 @@ final class ShardSimulation {
             case 35, 36, 37, 38 -> on("all start", shard -> shard.group.startAll());
             case 39 -> crashAll();
             case 40 -> ask();
-            case 41 -> random.nextBoolean() ? deleteRecords(false) : deleteWhatIsOnlyJournaled();
+            case 41 -> deleteRecords(anyPartition(), false);
             case 42, 43, 44 -> freeLocal();
             case 45 -> storeComesAndGoes();
             case 46 -> fallBehind();
-            case 47 -> twoLeaders();
+            case 47 -> twoLeaders(); case 48 -> deleteWhatIsOnlyJournaled();
             default -> random.nextInt(3) == 0 ? deleteTopic() : createTopic();
         };
     }
@@ -239,22 +239,20 @@ final class ShardSimulation {
     }
 
     /// Its direct segments are never adopted.
-    private String deleteWhatIsOnlyJournaled() {
-        writeMuch();
-        data.group.pump();
-        data.settle();
-        world.clock.advanceMs(10_000);
-        data.settle();
-        data.processesMayBeGone();
-        return deleteRecords(true);
-    }
+    private String deleteWhatIsOnlyJournaled() throws IOException {
+ data.group.electIfNeeded(); askAndSettle(); data.group.leader().ifPresent(leader -> topics.values().forEach(id -> clients.append(leader.shard(), id))); settleAfter(0); settleAfter(10_000);
+ check(false);
+ topics.values().forEach(id -> deleteRecords(Optional.of(id), true));
+ settleAfter(SimulatedWorld.HOUR_MS / 6); settleAfter(2 * SimulatedWorld.HOUR_MS);
+ return "all records deleted, and the grace has passed"; }
 
-    private String deleteRecords(boolean all) {
+ private void settleAfter(long ms) { data.group.pump(); world.clock.advanceMs(ms); data.settle(); data.processesMayBeGone(); }
+
+    private String deleteRecords(Optional<PartitionId> partition, boolean all) {
         List<SimulatedReplica> believers = believers();
         if (!believers.isEmpty()) {
             LocalShard shard = believers.getFirst().shard();
-            anyPartition()
-                    .flatMap(shard::partition)
+            partition.flatMap(shard::partition)
                     .filter(view -> view.lastStableOffset() > view.logStart())
                     .ifPresent(view -> {
                         long start =
