@@ -21,7 +21,7 @@ public record ArchiveSettings(
     /// The defaults of `BrokerKeys`.
     public static ArchiveSettings defaults() {
         return new ArchiveSettings(
-                new Journals(5 * SECOND_MS, 16 << 20, SECOND_MS / 4),
+                new Journals(5 * SECOND_MS, 16 << 20, SECOND_MS / 4, 4 << 20),
                 new Segments(
                         ObjectStore.MAX_OBJECT_BYTES,
                         5 * SECOND_MS,

@@ -331,7 +331,7 @@ public final class BrokerKeys {
                 WORKS,
                 ARCHIVE_DIRECT_BYTES,
                 LONG,
-                0L,
+                4 * MIB,
                 Bounds.between(0, 128 * MIB),
                 "When a partition has this much in one journal, its records go into a segment at once, and so to the bucket only once. 0 turns that off.");
         own(

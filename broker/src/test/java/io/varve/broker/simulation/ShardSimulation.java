@@ -137,7 +137,8 @@ final class ShardSimulation {
             case 42, 43, 44 -> freeLocal();
             case 45 -> storeComesAndGoes();
             case 46 -> fallBehind();
-            case 47 -> twoLeaders(); case 48 -> deleteWhatIsOnlyJournaled();
+            case 47 -> twoLeaders();
+            case 48 -> deleteWhatIsOnlyJournaled();
             default -> random.nextInt(3) == 0 ? deleteTopic() : createTopic();
         };
     }
@@ -240,19 +241,34 @@ final class ShardSimulation {
 
     /// Its direct segments are never adopted.
     private String deleteWhatIsOnlyJournaled() throws IOException {
- data.group.electIfNeeded(); askAndSettle(); data.group.leader().ifPresent(leader -> topics.values().forEach(id -> clients.append(leader.shard(), id))); settleAfter(0); settleAfter(10_000);
- check(false);
- topics.values().forEach(id -> deleteRecords(Optional.of(id), true));
- settleAfter(SimulatedWorld.HOUR_MS / 6); settleAfter(2 * SimulatedWorld.HOUR_MS);
- return "all records deleted, and the grace has passed"; }
+        data.group.electIfNeeded();
+        askAndSettle();
+        data.group
+                .leader()
+                .ifPresent(leader ->
+                        topics.values().forEach(id -> clients.append(leader.shard(), id)));
+        settleAfter(0);
+        settleAfter(10_000);
+        check(false);
+        topics.values().forEach(id -> deleteRecords(Optional.of(id), true));
+        settleAfter(SimulatedWorld.HOUR_MS / 6);
+        settleAfter(2 * SimulatedWorld.HOUR_MS);
+        return "all records deleted, and the grace has passed";
+    }
 
- private void settleAfter(long ms) { data.group.pump(); world.clock.advanceMs(ms); data.settle(); data.processesMayBeGone(); }
+    private void settleAfter(long ms) {
+        data.group.pump();
+        world.clock.advanceMs(ms);
+        data.settle();
+        data.processesMayBeGone();
+    }
 
     private String deleteRecords(Optional<PartitionId> partition, boolean all) {
         List<SimulatedReplica> believers = believers();
         if (!believers.isEmpty()) {
             LocalShard shard = believers.getFirst().shard();
-            partition.flatMap(shard::partition)
+            partition
+                    .flatMap(shard::partition)
                     .filter(view -> view.lastStableOffset() > view.logStart())
                     .ifPresent(view -> {
                         long start =
