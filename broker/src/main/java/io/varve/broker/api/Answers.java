@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.api;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -36,7 +37,13 @@ final class Answers {
     /// All of them, in order, when the last is there; fails when one fails.
     static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> parts) {
         return CompletableFuture.allOf(parts.toArray(new CompletableFuture<?>[0]))
-                .thenApply(_ -> parts.stream().map(CompletableFuture::join).toList());
+                .thenApply(_ -> {
+                    List<T> all = new ArrayList<>(parts.size());
+                    for (CompletableFuture<T> part : parts) {
+                        all.add(part.join());
+                    }
+                    return all;
+                });
     }
 
     /// What really happened, without the wrappers that futures put around it.

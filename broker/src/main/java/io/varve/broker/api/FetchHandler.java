@@ -5,7 +5,6 @@ import io.varve.broker.network.Request;
 import io.varve.broker.read.FetchWaiters;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -19,36 +18,19 @@ import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.RequestContext;
-import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.server.FetchContext;
-import org.apache.kafka.server.FetchManager;
-import org.apache.kafka.server.FetchSession;
-import org.apache.kafka.server.FetchSessionCacheShard;
 
 /// Fetch: reads all partitions of a request under one byte budget, and waits while there is less
 /// than the client wants.
 ///
 /// A fetch that needs the bucket is answered when all of it came, or with what came in time, as
-/// Kafka does. Sessions (KIP-227) are Kafka's own: a client with many partitions names only those
-/// that change, and is answered only about those. Thread-safe.
+/// Kafka does. A fetch of a few partitions at their tail stays on the thread of its connection;
+/// others go to threads that may wait for the disk. Thread-safe.
 final class FetchHandler {
     /// Kafka's `remote.fetch.max.wait.ms`: how long the bucket may keep the other partitions of a
     /// fetch waiting. What comes later is in the cache when the client asks again.
     private static final Duration BUCKET_WAIT = Duration.ofMillis(500);
 
-    /// Kafka's defaults: so many clients have a session, and one that is silent for so long may
-    /// lose it to another.
-    private static final int SESSIONS_MAX = 1_000;
-
-    private static final long SESSION_IDLE_MS = 120_000;
-
-    private final FetchManager sessions =
-            new FetchManager(
-                    Time.SYSTEM,
-                    new FetchSession.FetchSessionCache(
-                            List.of(
-                                    new FetchSessionCacheShard(
-                                            SESSIONS_MAX, SESSION_IDLE_MS, Integer.MAX_VALUE, 0))));
+    private final FetchSessions sessions = new FetchSessions();
     private final BiFunction<RequestContext, Set<TopicIdPartition>, Set<String>> unreadable;
     private final Supplier<Map<Uuid, String>> topicNames;
     private final FetchPass.Sources sources;
@@ -83,8 +65,18 @@ final class FetchHandler {
             return refused(body, Errors.CLUSTER_AUTHORIZATION_FAILED);
         }
         CompletableFuture<FetchResponse> answer = new CompletableFuture<>();
-        workers.execute(() -> attempt(answer, () -> start(begin(request, body, answer))));
+        boolean isSmall = sessions.isSmall(body);
+        run(isSmall, answer, () -> begin(request, body, isSmall, answer));
         return answer;
+    }
+
+    /// @param isQuick whether the step has little to do, and waits for no disk
+    private void run(boolean isQuick, CompletableFuture<FetchResponse> answer, Runnable step) {
+        if (isQuick) {
+            attempt(answer, step);
+        } else {
+            workers.execute(() -> attempt(answer, step));
+        }
     }
 
     /// What goes wrong on the way is the client's answer.
@@ -96,30 +88,28 @@ final class FetchHandler {
         }
     }
 
-    private Fetch begin(
-            Request request, FetchRequest body, CompletableFuture<FetchResponse> answer) {
+    private void begin(
+            Request request,
+            FetchRequest body,
+            boolean isOnLoop,
+            CompletableFuture<FetchResponse> answer) {
         long deadlineMs = clock.millis() + Math.max(0, body.maxWait());
+        FetchWish wanted =
+                FetchWish.of(
+                        request.context().connectionId,
+                        body,
+                        sessions.of(body, topicNames.get()),
+                        ids -> unreadable.apply(request.context(), ids));
+        sessions.counted(body, wanted.partitions().size());
         FetchPass pass =
-                FetchPass.over(
-                        sources,
-                        FetchPass.Wanted.of(
-                                request.context().connectionId,
-                                body,
-                                session(body),
-                                ids -> unreadable.apply(request.context(), ids)),
-                        Math.min(body.maxBytes(), responseBytesMax));
-        return new Fetch(request, body.minBytes(), pass, deadlineMs, answer);
-    }
-
-    private FetchContext session(FetchRequest body) {
-        Map<Uuid, String> names = topicNames.get();
-        return sessions.newContext(
-                body.version(),
-                body.metadata(),
-                false,
-                body.fetchData(names),
-                body.forgottenTopics(names),
-                names);
+                new FetchPass(sources, wanted, Math.min(body.maxBytes(), responseBytesMax));
+        run(
+                !isOnLoop || pass.beginsInMemory(),
+                answer,
+                () -> {
+                    pass.readAll();
+                    start(new Fetch(request, body.minBytes(), pass, deadlineMs, answer));
+                });
     }
 
     private static CompletableFuture<FetchResponse> refused(FetchRequest body, Errors error) {
@@ -206,7 +196,10 @@ final class FetchHandler {
     private boolean awaitRecords(Fetch fetch, Duration atMost) {
         FetchPass pass = fetch.pass();
         CompletableFuture<Boolean> woken =
-                waiters.park(pass.partitions(), atMost, fetch.request().connection());
+                fetch.request()
+                        .loop()
+                        .map(loop -> waiters.park(pass.partitions(), atMost, loop))
+                        .orElseGet(() -> waiters.park(pass.partitions(), atMost));
         boolean isOutdated = pass.isOutdated();
         pass.giveUpRecords();
         if (isOutdated) {
@@ -218,19 +211,16 @@ final class FetchHandler {
         return true;
     }
 
-    /// @param advanced false when the time is over. When true, this is the connection's thread: it
-    ///   reads the newest records itself, which are in memory, and leaves others to those that may
-    ///   wait for the disk
+    /// The connection's thread reads the newest records itself, which are in memory.
+    ///
+    /// @param advanced false when the time is over
     private void goOn(Fetch fetch, boolean advanced) {
-        Runnable read =
+        run(
+                fetch.pass().isInMemory(),
+                fetch.answer(),
                 () -> {
                     fetch.pass().readChanged();
                     answerOrWait(fetch, advanced);
-                };
-        if (!advanced || fetch.pass().isInMemory()) {
-            read.run();
-        } else {
-            workers.execute(() -> attempt(fetch.answer(), read));
-        }
+                });
     }
 }

@@ -10,6 +10,7 @@ import io.varve.manifest.PartitionId;
 import io.varve.manifest.state.AbortedTxn;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -21,11 +22,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
@@ -36,7 +33,6 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
-import org.apache.kafka.server.FetchContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,38 +78,7 @@ final class FetchPass {
     }
 
     /// A fetch of more partitions is not looked at on a connection's thread.
-    private static final int IN_MEMORY_MAX = 100;
-
-    /// What a client wants to know: the partitions of its session with what this request changes.
-    ///
-    /// @param connection names the client, whose reads from the bucket follow each other
-    /// @param refused topics that the client may not read
-    /// @param rack of the client; empty when it has not said
-    record Wanted(
-            String connection,
-            short version,
-            String rack,
-            boolean committedOnly,
-            FetchContext session,
-            Map<TopicIdPartition, FetchRequest.PartitionData> partitions,
-            Set<String> refused) {
-        static Wanted of(
-                String connection,
-                FetchRequest request,
-                FetchContext session,
-                Function<Set<TopicIdPartition>, Set<String>> unreadable) {
-            Map<TopicIdPartition, FetchRequest.PartitionData> partitions = new LinkedHashMap<>();
-            session.foreachPartition(partitions::put);
-            return new Wanted(
-                    connection,
-                    request.version(),
-                    request.rackId(),
-                    request.isolationLevel() == IsolationLevel.READ_COMMITTED,
-                    session,
-                    partitions,
-                    unreadable.apply(partitions.keySet()));
-        }
-    }
+    static final int FEW_PARTITIONS = 100;
 
     /// A partition that may have more later.
     ///
@@ -131,7 +96,7 @@ final class FetchPass {
             CompletableFuture<ReadOutcome> outcome) {}
 
     private final Sources sources;
-    private final Wanted wanted;
+    private final FetchWish wanted;
     private final boolean committedOnly;
     private final FetchReads reads;
     private final LinkedHashMap<TopicIdPartition, PartitionData> answers = new LinkedHashMap<>();
@@ -140,12 +105,16 @@ final class FetchPass {
     private final Set<TopicIdPartition> leftOut = new LinkedHashSet<>();
     private final List<Loading> loading = new ArrayList<>();
     private final Set<Integer> leadersNamed = new HashSet<>();
+
+    /// From [#beginsInMemory] until they are read.
+    private final Map<TopicIdPartition, PartitionPlace> lookedUp = new HashMap<>();
+
     private final int bytesMax;
     private int budget;
     private long bytes;
     private boolean tellsMore;
 
-    private FetchPass(Sources sources, Wanted wanted, int bytesMax) {
+    FetchPass(Sources sources, FetchWish wanted, int bytesMax) {
         this.sources = sources;
         this.wanted = wanted;
         this.committedOnly = wanted.committedOnly();
@@ -159,11 +128,27 @@ final class FetchPass {
         this.budget = bytesMax;
     }
 
+    /// Whether [#readAll] has a few partitions to read, and what they have is in memory.
+    boolean beginsInMemory() {
+        if (wanted.partitions().size() > FEW_PARTITIONS) {
+            return false;
+        }
+        for (TopicIdPartition id : wanted.partitions().keySet()) {
+            PartitionPlace place = placeOf(id);
+            lookedUp.put(id, place);
+            Optional<PartitionView> view = viewOf(id, place);
+            if (view.isPresent() && !isInMemory(id, view.get())) {
+                lookedUp.clear(); // another thread goes on, later
+                return false;
+            }
+        }
+        return true;
+    }
+
     /// Reads every partition once; may read the local disk.
-    static FetchPass over(Sources sources, Wanted wanted, int bytesMax) {
-        FetchPass pass = new FetchPass(sources, wanted, bytesMax);
-        pass.read(wanted.partitions().keySet());
-        return pass;
+    void readAll() {
+        read(wanted.partitions().keySet());
+        lookedUp.clear();
     }
 
     private void read(Collection<TopicIdPartition> ids) {
@@ -179,7 +164,7 @@ final class FetchPass {
 
     /// Reads the partitions that have more than when they were read; may read the local disk.
     void readChanged() {
-        List<TopicIdPartition> changed = outdated().toList();
+        List<TopicIdPartition> changed = outdated();
         changed.forEach(givenUp::remove);
         read(changed);
     }
@@ -204,21 +189,34 @@ final class FetchPass {
         read(ids);
     }
 
-    private Stream<TopicIdPartition> outdated() {
-        return seen.entrySet().stream()
-                .filter(each -> isOutdated(each.getValue()))
-                .map(Map.Entry::getKey);
+    private List<TopicIdPartition> outdated() {
+        List<TopicIdPartition> ids = new ArrayList<>();
+        for (Map.Entry<TopicIdPartition, Seen> each : seen.entrySet()) {
+            if (isOutdated(each.getValue())) {
+                ids.add(each.getKey());
+            }
+        }
+        return ids;
     }
 
     /// Whether a few partitions are to be read next, and what they have is in memory.
     boolean isInMemory() {
-        return seen.size() <= IN_MEMORY_MAX
-                && Stream.concat(outdated(), givenUp.stream())
-                        .allMatch(id ->
-                                PartitionReader.isInMemory(
-                                        Objects.requireNonNull(seen.get(id)).view(),
-                                        Objects.requireNonNull(wanted.partitions().get(id))
-                                                .fetchOffset));
+        if (seen.size() > FEW_PARTITIONS) {
+            return false;
+        }
+        List<TopicIdPartition> next = outdated();
+        next.addAll(givenUp);
+        for (TopicIdPartition id : next) {
+            if (!isInMemory(id, Objects.requireNonNull(seen.get(id)).view())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean isInMemory(TopicIdPartition id, PartitionView view) {
+        long offset = Objects.requireNonNull(wanted.partitions().get(id)).fetchOffset;
+        return !hasRecords(view, offset) || PartitionReader.isInMemory(view, offset);
     }
 
     private boolean isOutdated(Seen each) {
@@ -230,9 +228,11 @@ final class FetchPass {
     /// Answers end with a whole batch, so one that is full may have less. One that leaves out
     /// records is full too.
     boolean isFilled(int minBytes) {
-        return !leftOut.isEmpty()
-                || seen.values().stream().mapToLong(Seen::bytes).sum()
-                        >= Math.min(minBytes, bytesMax);
+        long found = 0;
+        for (Seen each : seen.values()) {
+            found += each.bytes();
+        }
+        return !leftOut.isEmpty() || found >= Math.min(minBytes, bytesMax);
     }
 
     /// Whether something besides records must be told: an error, a diverging epoch, or that nothing
@@ -254,12 +254,16 @@ final class FetchPass {
 
     /// Partitions that may have more later.
     Set<PartitionId> partitions() {
-        return seen.values().stream().map(each -> each.view().id()).collect(Collectors.toSet());
+        Set<PartitionId> ids = HashSet.newHashSet(seen.size());
+        for (Seen each : seen.values()) {
+            ids.add(each.view().id());
+        }
+        return ids;
     }
 
     /// Whether one of them has more by now.
     boolean isOutdated() {
-        return outdated().findAny().isPresent();
+        return !outdated().isEmpty();
     }
 
     /// Releases the records, so that their files are not held while the client waits for more.
@@ -332,12 +336,18 @@ final class FetchPass {
                         .toList();
     }
 
+    private PartitionPlace placeOf(TopicIdPartition id) {
+        PartitionPlace known = lookedUp.get(id);
+        return known != null
+                ? known
+                : sources.partitions().place(id.topic(), id.topicId(), id.partition());
+    }
+
     private PartitionData read(TopicIdPartition id, FetchRequest.PartitionData asked) {
         if (id.topic() != null && wanted.refused().contains(id.topic())) {
             return refused(id, Errors.TOPIC_AUTHORIZATION_FAILED);
         }
-        PartitionPlace place = sources.partitions().place(id.topic(), id.topicId(), id.partition());
-        return switch (place) {
+        return switch (placeOf(id)) {
             case PartitionPlace.Unknown unknown -> refused(id, unknown.error());
             case PartitionPlace.Elsewhere other -> {
                 Optional<PartitionPlace.Here> follower = sources.near().follower(id, wanted.rack());
@@ -457,7 +467,7 @@ final class FetchPass {
         List<Pace.Position> positions = new ArrayList<>();
         wanted.partitions()
                 .forEach((id, asked) ->
-                        viewOf(id)
+                        viewOf(id, placeOf(id))
                                 .filter(view ->
                                         hasRecords(view, asked.fetchOffset)
                                                 && asked.fetchOffset < view.hotStart())
@@ -467,11 +477,11 @@ final class FetchPass {
     }
 
     /// The replica that this client reads here, if there is one.
-    private Optional<PartitionView> viewOf(TopicIdPartition id) {
+    private Optional<PartitionView> viewOf(TopicIdPartition id, PartitionPlace place) {
         if (id.topic() != null && wanted.refused().contains(id.topic())) {
             return Optional.empty();
         }
-        return switch (sources.partitions().place(id.topic(), id.topicId(), id.partition())) {
+        return switch (place) {
             case PartitionPlace.Unknown _ -> Optional.empty();
             case PartitionPlace.Elsewhere _ ->
                     sources.near().follower(id, wanted.rack()).map(PartitionPlace.Here::view);

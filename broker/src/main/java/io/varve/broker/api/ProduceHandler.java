@@ -10,8 +10,11 @@ import io.varve.broker.write.AppendRules;
 import io.varve.broker.write.Origin;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -107,7 +110,14 @@ final class ProduceHandler {
         intake.submit(request);
         CompletableFuture<List<PartitionProduceResponse>> all = Answers.all(waiting);
         if (body.acks() != 0 && !all.isDone()) {
-            limit(all, waiting, body, held);
+            Future<?> timeout =
+                    request.loop()
+                            .orElse(timer)
+                            .schedule(
+                                    () -> timeOut(waiting, body, held),
+                                    Math.max(1, body.timeout()),
+                                    TimeUnit.MILLISECONDS);
+            CompletableFuture<?> _ = all.whenComplete((_, _) -> timeout.cancel(false));
         }
         CompletableFuture<@Nullable ProduceResponse> response =
                 all.thenApply(answers -> {
@@ -133,32 +143,17 @@ final class ProduceHandler {
 
     /// What is not answered in the client's time may still be committed; an idempotent producer
     /// finds out.
-    private void limit(
-            CompletableFuture<List<PartitionProduceResponse>> all,
+    private static void timeOut(
             List<CompletableFuture<PartitionProduceResponse>> waiting,
             ProduceRequest body,
             HeldAnswers.OfRequest held) {
-        List<Integer> indexes =
-                body.data().topicData().stream()
-                        .flatMap(topic -> topic.partitionData().stream())
-                        .map(PartitionProduceData::index)
-                        .toList();
-        Future<?> timeout =
-                timer.schedule(
-                        () -> {
-                            held.timeOut();
-                            for (int i = 0; i < waiting.size(); i++) {
-                                waiting.get(i)
-                                        .complete(
-                                                error(
-                                                        indexes.get(i),
-                                                        Errors.REQUEST_TIMED_OUT,
-                                                        null));
-                            }
-                        },
-                        Math.max(1, body.timeout()),
-                        TimeUnit.MILLISECONDS);
-        CompletableFuture<?> _ = all.whenComplete((_, _) -> timeout.cancel(false));
+        held.timeOut();
+        Iterator<CompletableFuture<PartitionProduceResponse>> answers = waiting.iterator();
+        for (TopicProduceData topic : body.data().topicData()) {
+            for (PartitionProduceData partition : topic.partitionData()) {
+                answers.next().complete(error(partition.index(), Errors.REQUEST_TIMED_OUT, null));
+            }
+        }
     }
 
     private static Optional<Acks> acksOf(short acks) {
@@ -324,13 +319,14 @@ final class ProduceHandler {
     }
 
     private void addEndpoints(ProduceResponseData data, String listener) {
-        List<Integer> named =
-                data.responses().stream()
-                        .flatMap(topic -> topic.partitionResponses().stream())
-                        .map(partition -> partition.currentLeader().leaderId())
-                        .filter(leader -> leader >= 0)
-                        .distinct()
-                        .toList();
+        Set<Integer> named = new HashSet<>();
+        for (TopicProduceResponse topic : data.responses()) {
+            for (PartitionProduceResponse partition : topic.partitionResponses()) {
+                if (partition.currentLeader().leaderId() >= 0) {
+                    named.add(partition.currentLeader().leaderId());
+                }
+            }
+        }
         if (named.isEmpty()) {
             return;
         }

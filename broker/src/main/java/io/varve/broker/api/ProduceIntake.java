@@ -188,8 +188,11 @@ final class ProduceIntake {
         appends.forEach(
                 each -> byShard.computeIfAbsent(each.shard(), _ -> new ArrayList<>()).add(each));
         byShard.forEach((shard, together) -> {
-            List<AppendTicket> tickets =
-                    shard.append(together.stream().map(Admitted::append).toList());
+            List<AppendRequest> requests = new ArrayList<>(together.size());
+            for (Admitted each : together) {
+                requests.add(each.append());
+            }
+            List<AppendTicket> tickets = shard.append(requests);
             for (int i = 0; i < tickets.size(); i++) {
                 AppendTicket ticket = tickets.get(i);
                 Admitted each = together.get(i);

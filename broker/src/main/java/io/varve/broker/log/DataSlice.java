@@ -50,6 +50,10 @@ public record DataSlice(
     }
 
     public long maxTimestampMs() {
-        return batches.stream().mapToLong(BatchFacts::maxTimestampMs).max().orElse(-1);
+        long max = Long.MIN_VALUE;
+        for (BatchFacts batch : batches) {
+            max = Math.max(max, batch.maxTimestampMs());
+        }
+        return max;
     }
 }

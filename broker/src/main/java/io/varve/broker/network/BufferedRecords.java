@@ -58,11 +58,17 @@ final class BufferedRecords implements ChunkedInput<ByteBuf> {
     /// @param onClosed runs once, when nothing is read any more
     BufferedRecords(
             List<BufferPart> parts, UnsentMemory memory, boolean fromBucket, Runnable onClosed) {
-        parts.stream().filter(part -> part.length() > 0).map(Unsent::new).forEach(rest::add);
+        long bytes = 0;
+        for (BufferPart part : parts) {
+            if (part.length() > 0) {
+                rest.add(new Unsent(part));
+                bytes += part.length();
+            }
+        }
         this.memory = memory;
         this.fromBucket = fromBucket;
         this.onClosed = onClosed;
-        this.length = rest.stream().mapToLong(unsent -> unsent.part.length).sum();
+        this.length = bytes;
     }
 
     /// @param task runs on any thread when a piece is here that was not

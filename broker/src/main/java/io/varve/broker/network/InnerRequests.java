@@ -30,7 +30,7 @@ public final class InnerRequests {
             int sizeBytes,
             Executor workers) {
         var request =
-                new Request(context, body, Unpooled.EMPTY_BUFFER, sizeBytes, () -> true, workers);
+                new Request(context, body, Unpooled.EMPTY_BUFFER, sizeBytes, () -> true, null);
         return CompletableFuture.completedFuture(request)
                 .thenComposeAsync(handler::handle, workers)
                 .exceptionally(failure ->

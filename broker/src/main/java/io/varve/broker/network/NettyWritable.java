@@ -8,7 +8,6 @@ import io.netty.util.ReferenceCountUtil;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.MessageSizeAccumulator;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
@@ -84,17 +83,26 @@ final class NettyWritable implements Writable {
 
     /// Whether records of a response came from the bucket.
     static boolean isFromBucket(@Nullable AbstractResponse response) {
-        return records(response).anyMatch(OutgoingRecords::isFromBucket);
+        for (OutgoingRecords records : records(response)) {
+            if (records.isFromBucket()) {
+                return true;
+            }
+        }
+        return false;
     }
 
-    private static Stream<OutgoingRecords> records(@Nullable AbstractResponse response) {
-        return response instanceof FetchResponse fetch
-                ? fetch.data().responses().stream()
-                        .flatMap(topic -> topic.partitions().stream())
-                        .map(PartitionData::records)
-                        .filter(OutgoingRecords.class::isInstance)
-                        .map(OutgoingRecords.class::cast)
-                : Stream.empty();
+    private static List<OutgoingRecords> records(@Nullable AbstractResponse response) {
+        List<OutgoingRecords> all = new ArrayList<>();
+        if (response instanceof FetchResponse fetch) {
+            for (var topic : fetch.data().responses()) {
+                for (PartitionData partition : topic.partitions()) {
+                    if (partition.records() instanceof OutgoingRecords records) {
+                        all.add(records);
+                    }
+                }
+            }
+        }
+        return all;
     }
 
     static long sizeOf(List<Object> pieces) {

@@ -99,7 +99,11 @@ public final class OutgoingRecords implements BaseRecords {
         this.fromBucket = fromBucket;
         this.memory = memory;
         this.use = new Use(onReleased);
-        this.sizeBytes = Math.toIntExact(this.parts.stream().mapToLong(Part::length).sum());
+        long bytes = 0;
+        for (Part part : parts) {
+            bytes += part.length();
+        }
+        this.sizeBytes = Math.toIntExact(bytes);
     }
 
     /// Bytes that came from the bucket, with no hook.

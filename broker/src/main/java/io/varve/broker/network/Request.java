@@ -2,10 +2,12 @@
 package io.varve.broker.network;
 
 import io.netty.buffer.ByteBuf;
-import java.util.concurrent.Executor;
+import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.RequestContext;
+import org.jspecify.annotations.Nullable;
 
 /// One parsed request. Record bytes in its body are views of the receive buffer, which lives until
 /// the request is answered; whoever reads them after the answer holds the request with [#retain()]
@@ -18,7 +20,7 @@ public final class Request {
     private final ByteBuf frame;
     private final int sizeBytes;
     private final BooleanSupplier connected;
-    private final Executor connection;
+    private final @Nullable ScheduledExecutorService loop;
 
     Request(
             RequestContext context,
@@ -26,13 +28,13 @@ public final class Request {
             ByteBuf frame,
             int sizeBytes,
             BooleanSupplier connected,
-            Executor connection) {
+            @Nullable ScheduledExecutorService loop) {
         this.context = context;
         this.body = body;
         this.frame = frame;
         this.sizeBytes = sizeBytes;
         this.connected = connected;
-        this.connection = connection;
+        this.loop = loop;
     }
 
     /// Who asks: header, client address, principal, listener.
@@ -60,9 +62,10 @@ public final class Request {
     }
 
     /// The thread of the client's connection, for short work that never blocks. An answer that is
-    /// made there is sent without waking another thread. Refuses work when the listener is closed.
-    public Executor connection() {
-        return connection;
+    /// made there, or a time limit that is set there, wakes no other thread. Refuses work when the
+    /// listener is closed. Empty for a request without a connection.
+    public Optional<ScheduledExecutorService> loop() {
+        return Optional.ofNullable(loop);
     }
 
     /// Keeps the receive buffer beyond the answer; each call needs one [#release()].

@@ -9,12 +9,16 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Long polls that wait for partitions to advance, all on one timer. Thread-safe.
+/// Long polls that wait for partitions to advance. Thread-safe.
 ///
 /// Wakes a waiter on the executor given, so that the apply thread does nothing but hand over.
 public final class FetchWaiters implements ShardListener {
@@ -36,7 +40,8 @@ public final class FetchWaiters implements ShardListener {
     private final ConcurrentHashMap<PartitionId, Set<Waiter>> byPartition =
             new ConcurrentHashMap<>();
 
-    /// @param timer for the time limits of all; should drop what is cancelled
+    /// @param timer for the time limits of those without an event loop; should drop what is
+    ///   cancelled
     /// @param wakers runs what waits for a waiter
     /// @param waitersMax above it nobody waits any longer
     public FetchWaiters(Delays timer, Executor wakers, int waitersMax) {
@@ -49,13 +54,25 @@ public final class FetchWaiters implements ShardListener {
     /// false when the time is over, and at once when too many wait already. Completing it otherwise
     /// gives up the place.
     public CompletableFuture<Boolean> park(Set<PartitionId> partitions, Duration atMost) {
-        return park(partitions, atMost, wakers);
+        return park(partitions, wakers, over -> timer.after(() -> wakers.execute(over), atMost));
     }
 
-    /// @param waker completes the future when a partition advances; not when the time is over. May
-    ///   refuse that when nobody waits any more
+    /// @param loop of a connection: keeps the time, and completes the future. Once it refuses work
+    ///   nobody waits any more
     public CompletableFuture<Boolean> park(
-            Set<PartitionId> partitions, Duration atMost, Executor waker) {
+            Set<PartitionId> partitions, Duration atMost, ScheduledExecutorService loop) {
+        return park(
+                partitions,
+                loop,
+                over -> {
+                    Future<?> limit = loop.schedule(over, atMost.toNanos(), TimeUnit.NANOSECONDS);
+                    return () -> limit.cancel(false);
+                });
+    }
+
+    /// @param limit runs a task when the time is over; gives what cancels it
+    private CompletableFuture<Boolean> park(
+            Set<PartitionId> partitions, Executor waker, UnaryOperator<Runnable> limit) {
         CompletableFuture<Boolean> woken = new CompletableFuture<>();
         if (waiting.incrementAndGet() > waitersMax) {
             waiting.decrementAndGet();
@@ -74,13 +91,17 @@ public final class FetchWaiters implements ShardListener {
                         return all;
                     });
         }
-        Runnable cancel = timer.after(() -> wakers.execute(() -> woken.complete(false)), atMost);
         CompletableFuture<Boolean> _ =
                 woken.whenComplete((_, _) -> {
                     waiting.decrementAndGet();
-                    cancel.run();
                     parked.forEach(id -> leave(id, waiter));
                 });
+        try {
+            Runnable cancel = limit.apply(() -> woken.complete(false));
+            CompletableFuture<Boolean> _ = woken.whenComplete((_, _) -> cancel.run());
+        } catch (RejectedExecutionException closed) {
+            woken.complete(false);
+        }
         return woken;
     }
 

@@ -42,6 +42,10 @@ final class HotBatches {
     private final List<ByteBuffer> gathered = new ArrayList<>();
     private long gatheredFrom;
     private int gatheredBytes;
+
+    /// Of those that are in a part.
+    private int endedBytes;
+
     private long firstOffset = -1;
     private long endOffset = -1;
     private final int bytesMax;
@@ -151,7 +155,8 @@ final class HotBatches {
         if (!gathered.isEmpty()) {
             long from = gatheredFrom;
             long to = endOffset;
-            int length = gathered.stream().mapToInt(ByteBuffer::remaining).sum();
+            int length = gatheredBytes - endedBytes;
+            endedBytes = gatheredBytes;
             PartitionView view = partition;
             parts.add(
                     new OutgoingRecords.BufferPart(

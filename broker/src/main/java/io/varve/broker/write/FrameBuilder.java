@@ -52,12 +52,11 @@ final class FrameBuilder {
     FrameBuilder(Leading leading, long timeMs, List<Pending> requests) {
         this.leading = leading;
         this.timeMs = timeMs;
-        this.body =
-                ByteBuffer.allocate(
-                        requests.stream()
-                                .filter(Pending.Append.class::isInstance)
-                                .mapToInt(Pending::sizeInBytes)
-                                .sum());
+        int bytes = 0;
+        for (Pending request : requests) {
+            bytes += request instanceof Pending.Append ? request.sizeInBytes() : 0;
+        }
+        this.body = ByteBuffer.allocate(bytes);
         requests.forEach(this::add);
     }
 
@@ -202,9 +201,11 @@ final class FrameBuilder {
         }
         partition.advance(end, producers);
         facts.addAll(own);
-        own.stream()
-                .filter(fact -> fact.kind() != BatchFacts.Kind.DATA)
-                .forEach(marker -> partition.replica().markerWritten(marker.producerId()));
+        for (BatchFacts fact : own) {
+            if (fact.kind() != BatchFacts.Kind.DATA) {
+                partition.replica().markerWritten(fact.producerId());
+            }
+        }
         OptionalLong logAppendTimeMs =
                 append.request().rules().timestampType() == TimestampType.LOG_APPEND_TIME
                         ? OptionalLong.of(timeMs)

@@ -195,6 +195,48 @@ final class FetchWaitTest {
     }
 
     @Test
+    void fetchesAtTheTailNeedNoOtherThread() {
+        int before = cluster.workerTasks.get();
+
+        assertThat(fetch(1)).allMatch(answer -> FetchResponse.recordsSize(answer) == 0);
+        append(0);
+        assertThat(FetchResponse.recordsSize(fetch(HOUR_MS).getFirst())).isPositive();
+
+        assertThat(cluster.workerTasks.get()).isEqualTo(before);
+    }
+
+    @Test
+    void aSessionStaysOnItsConnectionsThreadOnlyIfItIsSmall() {
+        assertThat(tasksOfLaterFetch(both())).isZero();
+        assertThat(tasksOfLaterFetch(from(cluster.createTopic("wide", 101), 101))).isPositive();
+    }
+
+    private int tasksOfLaterFetch(FetchRequestData first) {
+        int session = fetch(first.setMaxWaitMs(0).setSessionEpoch(0)).sessionId();
+        FetchRequestData next = nothingNew().setMaxWaitMs(0).setSessionId(session);
+        assertThat(fetch(next.setSessionEpoch(1)).error()).isEqualTo(Errors.NONE);
+        int before = cluster.workerTasks.get();
+        assertThat(fetch(next.setSessionEpoch(2)).error()).isEqualTo(Errors.NONE);
+        return cluster.workerTasks.get() - before;
+    }
+
+    @Test
+    void recordsOfTheBucketAreNotAskedForOnTheConnectionsThread() {
+        firstPartitionInASilentBucket();
+        assertThat(passOverFirstPartition(new AnswerMemory(1)).beginsInMemory()).isFalse();
+    }
+
+    @Test
+    void aSessionIdThatNobodyWasGivenIsNotFound() {
+        for (int id : List.of(Integer.MIN_VALUE, -1, 1, Integer.MAX_VALUE)) {
+            assertThat(fetch(nothingNew().setSessionId(id).setSessionEpoch(1)).error())
+                    .isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
+            assertThat(fetch(both().setSessionId(id).setSessionEpoch(0)).error())
+                    .isEqualTo(Errors.NONE);
+        }
+    }
+
+    @Test
     void ofAThousandPartitionsOnlyTheOneThatWakesTheFetchIsReadAgain() {
         Uuid wide = cluster.createTopic("wide", 1_000);
         int before = cluster.shard.lookUps.get();
@@ -279,11 +321,8 @@ final class FetchWaitTest {
         cluster.faults.next(1, StoreOperation.GET, "", new Fault.Delay(Duration.ofHours(1)));
     }
 
-    @Test
-    void aFetchWaitsForMemoryThatAnotherHolds() {
-        firstPartitionInASilentBucket();
+    private FetchPass passOverFirstPartition(AnswerMemory memory) {
         Partitions partitions = new Partitions(cluster);
-        AnswerMemory memory = new AnswerMemory(1_500);
         LeaderView leaders = new LeaderView(cluster, partitions);
         FetchPass.Sources sources =
                 new FetchPass.Sources(
@@ -296,8 +335,8 @@ final class FetchWaitTest {
         TopicIdPartition cold = new TopicIdPartition(topic, 0, "t");
         Map<TopicIdPartition, FetchRequest.PartitionData> wanted =
                 Map.of(cold, new FetchRequest.PartitionData(topic, 0, 0, 1_000, Optional.empty()));
-        FetchPass.Wanted first =
-                new FetchPass.Wanted(
+        FetchWish first =
+                new FetchWish(
                         "client",
                         VERSION,
                         "",
@@ -306,8 +345,17 @@ final class FetchWaitTest {
                         wanted,
                         Set.of());
 
-        FetchPass waits = FetchPass.over(sources, first, 1_000);
-        FetchPass tooMuch = FetchPass.over(sources, first, 1_000);
+        return new FetchPass(sources, first, 1_000);
+    }
+
+    @Test
+    void aFetchWaitsForMemoryThatAnotherHolds() {
+        firstPartitionInASilentBucket();
+        AnswerMemory memory = new AnswerMemory(1_500);
+        FetchPass waits = passOverFirstPartition(memory);
+        waits.readAll();
+        FetchPass tooMuch = passOverFirstPartition(memory);
+        tooMuch.readAll();
 
         assertThat(waits.isLoading()).isTrue();
         assertThat(tooMuch.isLoading()).isFalse();

@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
@@ -19,6 +21,15 @@ class FetchWaitersTest {
 
     private final ManualTimer timer = new ManualTimer();
     private final FetchWaiters waiters = new FetchWaiters(timer, Runnable::run, 3);
+
+    @Test
+    void nobodyWaitsOnAnEventLoopThatHasEnded() {
+        ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
+        loop.shutdown();
+
+        assertThat(waiters.park(Set.of(ONE), LONG, loop)).isCompletedWithValue(false);
+        assertThat(waiters.waiting()).isZero();
+    }
 
     @Test
     void wakesWhenOneOfThePartitionsAdvances() {
