@@ -64,6 +64,13 @@ class LauncherTest {
     }
 
     @Test
+    void aBrokerInlinesLittleUnlessItIsToldOtherwise() throws Exception {
+        assertThat(flags("VARVE_JVM_OPTS", "-XX:MaxInlineLevel=15", "server", "start"))
+                .containsEntry("FreqInlineSize", "150")
+                .containsEntry("MaxInlineLevel", "15");
+    }
+
+    @Test
     void aBrokerWithOneProcessorGetsG1() throws Exception {
         assertThat(flags("VARVE_JVM_OPTS", "-XX:ActiveProcessorCount=1", "server", "start"))
                 .containsEntry("UseG1GC", "true");
