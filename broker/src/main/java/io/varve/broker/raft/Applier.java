@@ -4,6 +4,7 @@ package io.varve.broker.raft;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Applies a group's committed entries: each once, in order, one at a time.
 ///
 /// Ratis has a thread for that. But a small frame is committed on the log thread, which then
-/// applies it too and wakes nobody. Ratis's thread passes over such entries within 100 ms, and
+/// applies it too and wakes nobody. Ratis's thread passes over such entries within a second, and
 /// takes all others. Thread-safe.
 final class Applier {
     private final ReplicatedLog frames;
@@ -43,6 +44,12 @@ final class Applier {
     }
 
     private final class CommitSignal extends KeptSignal {
+        /// Ratis would look ten times a second, for signals that it loses.
+        @Override
+        public boolean await(long time, TimeUnit unit) throws InterruptedException {
+            return super.await(1, TimeUnit.SECONDS);
+        }
+
         /// Ratis holds its locks here.
         @Override
         public void signal() {

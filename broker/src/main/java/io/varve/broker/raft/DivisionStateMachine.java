@@ -137,6 +137,11 @@ final class DivisionStateMachine extends BaseStateMachine {
                 OutlineFile.load(folder).orElse(LogOutline.EMPTY), log, appliedEnd(applied));
     }
 
+    /// Entries count as committed without Ratis having said so.
+    void commitRecalled() {
+        parts().applier().signal().signal();
+    }
+
     RatisInside inside() {
         return parts().ratis();
     }

@@ -304,6 +304,7 @@ public final class RaftGroupHandle implements RaftGroup {
         long end = group.machine().appliedEndAtStart();
         if (end > 0) {
             group.division().getRaftLog().updateCommitIndex(end - 1, role().term(), false);
+            group.machine().commitRecalled();
         }
         return commitIndex() + 1;
     }

@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes a shard's frames in order on one thread, and flushes them.
 ///
-/// A small frame with none behind it is flushed on that thread, which saves two hand-overs. Larger
-/// ones are flushed on another, while the next are written. Nobody interrupts these threads: that
-/// would close the file. Thread-safe.
+/// A frame of up to 1 MiB with none behind it is flushed on that thread, which saves two
+/// hand-overs. Larger ones are flushed on another, while the next are written. Nobody interrupts
+/// these threads: that would close the file. Thread-safe.
 final class LogWrites {
-    private static final int FLUSHED_AT_ONCE_BYTES_MAX = 64 << 10;
+    private static final int FLUSHED_AT_ONCE_BYTES_MAX = 1 << 20;
 
     /// @param count of all writes up to this one
     /// @param frame the last frame among them

@@ -18,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -25,10 +26,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -74,11 +75,11 @@ public final class ShardWriter implements Runnable {
     private final LongConsumer commitTimes;
     private final FatalHandler fatal;
 
-    private final LinkedBlockingQueue<Event> inbox =
-            new LinkedBlockingQueue<>(); // bounded by the counters below
+    /// Bounded by the counters below. An event that can change nothing yet does not wake the
+    /// writer.
+    private final Queue<Event> inbox = new ConcurrentLinkedQueue<>();
 
-    /// Frames whose end is known. The writer is woken for them only when it has something to do.
-    private final Queue<Event.Done> finished = new ConcurrentLinkedQueue<>();
+    private volatile @Nullable Thread thread;
 
     private final AtomicInteger queuedRequests = new AtomicInteger();
     private final AtomicLong queuedBytes = new AtomicLong();
@@ -105,9 +106,7 @@ public final class ShardWriter implements Runnable {
     private sealed interface Event {
         record Arrived(List<Pending> requests) implements Event {}
 
-        record Done(Frame frame, long index, Frame.End end, long atNs) {}
-
-        record Finished() implements Event {}
+        record Done(Frame frame, long index, Frame.End end, long atNs) implements Event {}
 
         record RoleHint() implements Event {}
 
@@ -177,10 +176,30 @@ public final class ShardWriter implements Runnable {
         }
         if (!taken.isEmpty()) {
             inbox.add(new Event.Arrived(taken));
+            if (!waitsForFrame(taken)) {
+                LockSupport.unpark(thread);
+            }
             if (ended) {
                 refuseInbox(); // the writer has looked into its inbox for the last time
             }
         }
+    }
+
+    /// Whether these requests must wait for a frame in flight, whose end wakes the writer.
+    private boolean waitsForFrame(List<Pending> requests) {
+        Map.Entry<Long, Frame> oldest = inFlight.firstEntry();
+        if (oldest == null
+                || oldest.getValue().end().isDone()
+                || inFlight.size() < limits.pipelinedFramesMax()
+                || queuedBytes.get() >= limits.frameBytesTarget()) {
+            return false;
+        }
+        for (Pending pending : requests) {
+            if (isHurried(pending)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private boolean reserve(Pending pending) {
@@ -248,19 +267,24 @@ public final class ShardWriter implements Runnable {
         post(new Event.Resume(tick, barrier));
     }
 
-    private void post(Event event) {
+    private void wakeWith(Event event) {
         inbox.add(event);
+        LockSupport.unpark(thread);
+    }
+
+    private void post(Event event) {
+        wakeWith(event);
         if (ended) {
             refuseInbox();
         }
     }
 
     public void roleMayHaveChanged() {
-        inbox.add(ROLE_HINT);
+        wakeWith(ROLE_HINT);
     }
 
     public void addListener(ShardListener listener) {
-        inbox.add(new Event.Listen(listener));
+        wakeWith(new Event.Listen(listener));
     }
 
     public void removeListener(ShardListener listener) {
@@ -284,17 +308,19 @@ public final class ShardWriter implements Runnable {
     /// Stops after the event that is being handled; what waits is refused.
     public void stop() {
         stopping = true;
-        inbox.add(ROLE_HINT);
+        wakeWith(ROLE_HINT);
     }
 
     @Override
     public void run() {
+        thread = Thread.currentThread();
         try {
-            while (!stopping) {
-                round(inbox.poll(tickMs(), TimeUnit.MILLISECONDS));
+            while (!stopping && !Thread.currentThread().isInterrupted()) {
+                if (inbox.isEmpty()) {
+                    LockSupport.parkNanos(this, TimeUnit.MILLISECONDS.toNanos(tickMs()));
+                }
+                round(inbox.poll());
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         } catch (RuntimeException | Error e) {
             // A shard that is led without a writer would refuse everything for ever, and nobody
             // would know.
@@ -327,7 +353,7 @@ public final class ShardWriter implements Runnable {
                 break;
             }
         }
-        takeFinished();
+
         if (first == null || leading == null) {
             lookAtRole();
         }
@@ -360,7 +386,7 @@ public final class ShardWriter implements Runnable {
     private void handle(Event event) {
         switch (event) {
             case Event.Arrived(List<Pending> requests) -> requests.forEach(this::arrived);
-            case Event.Finished _ -> {}
+            case Event.Done done -> done(done);
             case Event.RoleHint hint -> lookAtRole();
             case Event.Listen(ShardListener listener) -> {
                 listeners.add(listener);
@@ -466,7 +492,7 @@ public final class ShardWriter implements Runnable {
         CompletableFuture<Void> transfer = raft.transferTo(asked.next(), asked.limit());
         var ignored =
                 transfer.whenComplete((_, error) -> {
-                    inbox.add(new Event.HandedOver(current));
+                    wakeWith(new Event.HandedOver(current));
                     if (error == null) {
                         asked.done().complete(transfer.resultNow());
                     } else {
@@ -497,12 +523,6 @@ public final class ShardWriter implements Runnable {
     private void release(Pending pending) {
         queuedRequests.decrementAndGet();
         queuedBytes.addAndGet(-pending.sizeInBytes());
-    }
-
-    private void takeFinished() {
-        for (Event.Done done = finished.poll(); done != null; done = finished.poll()) {
-            done(done);
-        }
     }
 
     private void done(Event.Done done) {
@@ -718,12 +738,12 @@ public final class ShardWriter implements Runnable {
 
     private void ended(Frame frame, long index, Frame.End end) {
         if (frame.end().complete(end)) {
-            finished.add(new Event.Done(frame, index, end, nanos.getAsLong()));
+            inbox.add(new Event.Done(frame, index, end, nanos.getAsLong()));
             // A request that is counted later wakes the writer itself.
             if (queuedRequests.get() > 0
                     || !(end instanceof Frame.End.Applied(ShardState.Result result))
                     || result.droppedAny()) {
-                inbox.add(new Event.Finished());
+                LockSupport.unpark(thread);
             }
         }
     }

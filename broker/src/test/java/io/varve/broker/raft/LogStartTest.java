@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -133,22 +133,9 @@ class LogStartTest {
         LogOutline outline = LogOutline.EMPTY.emptyAt(9).with(frame(2, 9)).with(members(3, 10));
         OutlineFile.save(folder, outline);
 
-        assertThat(HexFormat.of().formatHex(Files.readAllBytes(folder.resolve("log_outline"))))
-                .isEqualTo(
-                        "5641525645524654"
-                                + "00000001"
-                                + "0000000000000009"
-                                + "000000000000000b"
-                                + "0000000000000010"
-                                + "00000002"
-                                + "0000000000000009"
-                                + "0000000000000002"
-                                + "00000000"
-                                + "000000000000000a"
-                                + "0000000000000003"
-                                + "00000006"
-                                + "0803100a2200"
-                                + "0e823266");
+        try (InputStream golden = getClass().getResourceAsStream("/golden/v1/raft.outline")) {
+            assertThat(folder.resolve("log_outline")).hasBinaryContent(golden.readAllBytes());
+        }
         assertThat(OutlineFile.load(folder)).contains(outline);
     }
 
