@@ -117,6 +117,7 @@ final class LosingCluster implements AutoCloseable {
                         .map(seed -> seed + "@" + raft(seed))
                         .collect(Collectors.joining(",")));
         settings.put("archive.interval.ms", "3600000");
+        settings.put("archive.direct.bytes", "1");
         settings.put("shards.per.broker", "1");
         settings.put("default.replication.factor", "1");
         settings.put("offsets.topic.replication.factor", "1");
