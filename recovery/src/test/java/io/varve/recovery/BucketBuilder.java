@@ -38,14 +38,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -82,14 +79,9 @@ final class BucketBuilder {
     final Map<PartitionId, Long> journaledStarts = new HashMap<>();
     final TreeMap<String, TopicDocument> topics = new TreeMap<>();
     final TreeMap<Integer, Shard> shards = new TreeMap<>();
+    final BusyPartitions busy = new BusyPartitions(this);
     private final GroupCoordinatorRecordSerde groupSerde = new GroupCoordinatorRecordSerde();
     int generation = 1;
-
-    /// Partitions whose records go into direct segments where they can.
-    final Set<PartitionId> busy = new HashSet<>();
-
-    /// Sections of journals that name a direct segment, oldest first.
-    final List<PackSection> direct = new ArrayList<>();
 
     /// One shard's leader.
     static final class Shard {
@@ -395,7 +387,7 @@ final class BucketBuilder {
             return;
         }
         clock.pass(java.time.Duration.ofSeconds(5));
-        putDirect(shard);
+        var _ = busy.putDirect(shard);
         PackWriter.Written written =
                 shard.writer.finish(
                         new PackFacts(
@@ -409,7 +401,7 @@ final class BucketBuilder {
                                 0,
                                 "test",
                                 clock.millis()));
-        written.index().sections().stream().filter(PackSection::isDirect).forEach(direct::add);
+        busy.see(written.index());
         String key = BucketKeys.journal(shard.id, shard.journaledIndex);
         store.put(key, written.body(), PutMode.IF_ABSENT);
         shard.journals.add(
@@ -424,48 +416,6 @@ final class BucketBuilder {
             journaledEnds.put(id, ledger.highWatermark());
             journaledStarts.put(id, ledger.logStart());
         });
-    }
-
-    /// Puts the direct segments of the journal that comes next.
-    ///
-    /// @return their keys
-    List<String> putDirect(Shard shard) throws IOException {
-        List<String> keys = new ArrayList<>();
-        for (SectionBuilder section : shard.sections.values()) {
-            if (busy.contains(section.partition())
-                    && section.canBeSegment(ObjectStore.MAX_OBJECT_BYTES)) {
-                PackWriter.Detached segment =
-                        shard.writer.detach(
-                                section,
-                                PackFacts.segment(CLUSTER, shard.id, "test", clock.millis()),
-                                random.nextLong());
-                store.put(segment.key(), segment.pack().body(), PutMode.IF_ABSENT);
-                keys.add(segment.key());
-            }
-        }
-        return keys;
-    }
-
-    /// Lets the next manifest version name the direct segments that follow on the archived end.
-    void adopt(PartitionId id) throws IOException {
-        Shard shard = shardOf(id);
-        PartitionLedger ledger = shard.ledger(id);
-        PartitionManifest before = manifest(shard, ledger);
-        List<ManifestDelta> deltas = new ArrayList<>();
-        long end = before.archivedEnd();
-        for (PackSection section : direct) {
-            if (section.partition().equals(id) && section.baseOffset() == end) {
-                deltas.add(
-                        new ManifestDelta.AddSegment(
-                                SegmentEntry.of(section, Objects.requireNonNull(section.direct())),
-                                section.epochs()));
-                end = section.endOffset();
-            }
-        }
-        ManifestChange change =
-                ManifestChange.next(store, before, before.rank(), deltas, random, clock.millis());
-        ManifestStore.commit(store, change);
-        ledger.archived(end, change.manifest().ref());
     }
 
     /// The shard's state at the end of its newest journal; nothing may be waiting.
@@ -616,7 +566,7 @@ final class BucketBuilder {
         ledger.archived(end, change.manifest().ref());
     }
 
-    private PartitionManifest manifest(Shard shard, PartitionLedger ledger) throws IOException {
+    PartitionManifest manifest(Shard shard, PartitionLedger ledger) throws IOException {
         if (ledger.manifest().generation() == generation) {
             return ManifestStore.read(store, ledger.topicName(), ledger.id(), ledger.manifest());
         }

@@ -103,7 +103,7 @@ class DirectSegmentsTest {
         bucket.busy.add(plain);
         write();
         write();
-        bucket.adopt(plain);
+        bucket.busy.adopt(plain);
         write();
         AuditedBuckets.writeCopies(bucket);
         bucket.checkpoint(SHARD);
@@ -121,7 +121,7 @@ class DirectSegmentsTest {
     }
 
     private String key(int direct) {
-        return bucket.direct.get(direct).objectKey("");
+        return bucket.busy.direct.get(direct).objectKey("");
     }
 
     private List<String> written() {
@@ -193,7 +193,9 @@ class DirectSegmentsTest {
     @Test
     void theAuditOfABusyBucketFindsNothingAlsoWhenSegmentsWaitLong() throws Exception {
         bucket.append("plain", 1, 5);
-        assertThat(bucket.putDirect(bucket.shard(SHARD))).as("its journal never came").hasSize(1);
+        assertThat(bucket.busy.putDirect(bucket.shard(SHARD)))
+                .as("its journal never came")
+                .hasSize(1);
         cluster.clock.pass(Duration.ofHours(5));
 
         for (AuditLevel level : AuditLevel.values()) {
@@ -219,7 +221,7 @@ class DirectSegmentsTest {
         List<String> records = written();
         write();
         if (adopted) {
-            bucket.adopt(plain);
+            bucket.busy.adopt(plain);
         } else {
             bucket.moveLogStart("plain", 1, 700);
             ClusterEvents.tick(bucket);
@@ -230,7 +232,7 @@ class DirectSegmentsTest {
         restoreAndOpen(counting, options().withMoment(then));
 
         assertThat(content(store, Moment.NEWEST_TICK)).isEqualTo(records);
-        assertThat(counting.counts().bytesOut()).isLessThan(bucket.direct.getLast().length());
+        assertThat(counting.counts().bytesOut()).isLessThan(bucket.busy.direct.getLast().length());
         assertThat(wrong(store, AuditLevel.BYTES)).isEmpty();
     }
 
@@ -282,7 +284,7 @@ class DirectSegmentsTest {
 
         assertThat(WholeObjects.list(store, "shards/2/"))
                 .anyMatch(object -> object.key().contains("/roll-up/"));
-        assertThat(read.get()).isLessThan(bucket.direct.getLast().length());
+        assertThat(read.get()).isLessThan(bucket.busy.direct.getLast().length());
         assertThat(content(store, Moment.NEWEST_TICK)).isEqualTo(records);
         assertThat(wrong(store, AuditLevel.BYTES)).isEmpty();
     }
@@ -298,7 +300,7 @@ class DirectSegmentsTest {
     @CsvSource({"DELETED, 2", "DELETED, 3", "CUT_SHORT, 2", "INDEX_DAMAGED, 3", "REPLACED, 2"})
     void aHarmedSegmentIsNamedAndOnlyItsOffsetsAreLost(Harm harm, int which) throws Exception {
         String key = key(which);
-        PackSection section = bucket.direct.get(which);
+        PackSection section = bucket.busy.direct.get(which);
         List<String> others = new ArrayList<>(written());
         others.subList(2 + 2 * which, 4 + 2 * which).clear();
         switch (harm) {
@@ -359,7 +361,7 @@ class DirectSegmentsTest {
         List<String> records = written();
         Marker marker = MarkerStore.all(store).getFirst();
         assertThat(marker.keys()).contains(key(2), key(3)).doesNotContain(key(0), key(1));
-        bucket.adopt(plain);
+        bucket.busy.adopt(plain);
         bucket.compact(plain, batch -> batch.baseOffset() == 0);
         write();
         Set<String> going = new HashSet<>(Restored.objects(store).keySet());
@@ -516,8 +518,8 @@ class DirectSegmentsTest {
     void aRepairNeverTakesRecordsThatAShardsRebuildDropped(String lost) throws Exception {
         bucket.newLeader(SHARD);
         write();
-        putDropped(bucket.direct.getLast());
-        bucket.adopt(plain);
+        putDropped(bucket.busy.direct.getLast());
+        bucket.busy.adopt(plain);
         bucket.checkpoint(SHARD);
         if (!lost.equals("segment")) {
             store.delete(
