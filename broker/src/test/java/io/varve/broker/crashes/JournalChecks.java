@@ -6,6 +6,7 @@ import io.varve.manifest.ShardId;
 import io.varve.manifest.checkpoint.CheckpointStore;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.key.ObjectName;
+import io.varve.manifest.pack.ControlFact;
 import io.varve.manifest.pack.PackReader;
 import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.whole.WholeObjects;
@@ -15,23 +16,31 @@ import io.varve.objectstore.ObjectStoreException;
 import io.varve.recovery.Finding;
 import io.varve.recovery.restore.RecoveryPlan;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
 /// A partition without transactions comes back to the end of its journals, whatever other shards
-/// have. The exception is a move after the tick with a later log start. It reads the journals by
-/// itself, and only once. Owner: the test's thread.
+/// have. The exceptions are a move after the tick with a later log start, and a partition that
+/// these journals say was deleted. It reads the journals by itself, and only once. Owner: the
+/// test's thread.
 final class JournalChecks {
 
-    private final Map<ObjectInfo, Map<PartitionId, Long>> endsOfJournals = new HashMap<>();
+    private final Map<ObjectInfo, Told> journals = new HashMap<>();
+
+    private record Told(Map<PartitionId, Long> ends, Set<PartitionId> deleted) {}
 
     void check(ObjectStore store, Restored restored, Verdicts verdicts)
             throws ObjectStoreException {
         Map<PartitionId, Long> ends = new HashMap<>();
+        Set<PartitionId> deleted = new HashSet<>();
         for (ObjectInfo object :
                 WholeObjects.list(store, BucketKeys.shardsPrefix(restored.plan.source()))) {
             if (BucketKeys.parse(object.key()) instanceof ObjectName.Journal journal) {
-                for (Map.Entry<PartitionId, Long> end : endsIn(store, object).entrySet()) {
+                Told told = toldBy(store, object);
+                deleted.addAll(told.deleted());
+                for (Map.Entry<PartitionId, Long> end : told.ends().entrySet()) {
                     if (!movedWithALaterStart(
                             store, restored.plan, journal.shard(), end.getKey())) {
                         ends.merge(end.getKey(), end.getValue(), Math::max);
@@ -48,7 +57,13 @@ final class JournalChecks {
                 continue;
             }
             for (int number = 0; number <= topic.firstPartitions; number++) {
-                long journaled = ends.getOrDefault(new PartitionId(id, number), 0L);
+                PartitionId partition = new PartitionId(id, number);
+                // In a copy, one shard may know that the topic grew and was deleted, and the
+                // metadata neither.
+                if (deleted.contains(partition) && restored.partition(topic, number).isEmpty()) {
+                    continue;
+                }
+                long journaled = ends.getOrDefault(partition, 0L);
                 long end =
                         restored.partition(topic, number)
                                 .map(Served.Partition::endOffset)
@@ -89,17 +104,20 @@ final class JournalChecks {
                                 .isPresent());
     }
 
-    private Map<PartitionId, Long> endsIn(ObjectStore store, ObjectInfo journal)
-            throws ObjectStoreException {
-
-        Map<PartitionId, Long> ends = endsOfJournals.get(journal);
-        if (ends == null) {
-            ends = new HashMap<>();
+    private Told toldBy(ObjectStore store, ObjectInfo journal) throws ObjectStoreException {
+        Told told = journals.get(journal);
+        if (told == null) {
+            told = new Told(new HashMap<>(), new HashSet<>());
             for (PackSection section : PackReader.open(store, journal.key()).sections()) {
-                ends.put(section.partition(), section.endOffset());
+                told.ends().put(section.partition(), section.endOffset());
+                if (section.facts().stream()
+                        .anyMatch(fact ->
+                                fact instanceof ControlFact.Closed closed && !closed.moved())) {
+                    told.deleted().add(section.partition());
+                }
             }
-            endsOfJournals.put(journal, ends);
+            journals.put(journal, told);
         }
-        return ends;
+        return told;
     }
 }
