@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
 import java.io.PrintWriter;
 import java.util.Arrays;
@@ -10,15 +11,17 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/// Runs test classes. Exit codes: 0 all passed, 1 one failed, 2 nothing ran.
+/// Runs test classes, or methods given as `Class#method`. Exit codes: 0 all passed, 1 one failed, 2 nothing ran.
 public final class RunTests {
     private RunTests() {}
 
-    public static void main(String[] classes) {
+    public static void main(String[] tests) {
         LauncherDiscoveryRequest request =
                 LauncherDiscoveryRequestBuilder.request()
                         .selectors(
-                                Arrays.stream(classes).map(name -> selectClass(name)).toList())
+                                Arrays.stream(tests)
+                                        .map(name -> name.contains("#") ? selectMethod(name) : selectClass(name))
+                                        .toList())
                         .build();
         SummaryGeneratingListener listener = new SummaryGeneratingListener();
         LauncherFactory.create().execute(request, listener);
