@@ -14,6 +14,7 @@ import io.varve.cli.data.ProduceCommand;
 import io.varve.cli.demo.DemoCommand;
 import io.varve.cli.doctor.DebugCommand;
 import io.varve.cli.doctor.DoctorCommand;
+import io.varve.cli.export.ExportCommand;
 import io.varve.cli.group.GroupCommand;
 import io.varve.cli.point.RestorePointCommand;
 import io.varve.cli.profile.ProfileCommand;
@@ -71,6 +72,7 @@ final class Varve implements Runnable {
                     BucketCommand.class,
                     RestorePointCommand.class,
                     RecoverCommand.class,
+                    ExportCommand.class,
                     AuditCommand.class,
                     ConsoleCommand.class,
                     DoctorCommand.class,

@@ -7,6 +7,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
+import org.apache.kafka.common.header.Header;
 import org.apache.parquet.conf.ParquetConfiguration;
 import org.apache.parquet.hadoop.api.WriteSupport;
 import org.apache.parquet.io.api.Binary;
@@ -35,6 +36,30 @@ final class RowWriteSupport extends WriteSupport<@Nullable Object[]> {
             case TEXT ->
                     Types.primitive(PrimitiveTypeName.BINARY, repetition)
                             .as(LogicalTypeAnnotation.stringType())
+                            .named(column.name());
+            case BYTES ->
+                    Types.primitive(PrimitiveTypeName.BINARY, repetition).named(column.name());
+            case HEADERS ->
+                    Types.buildGroup(repetition)
+                            .as(LogicalTypeAnnotation.listType())
+                            .addField(
+                                    Types.repeatedGroup()
+                                            .addField(
+                                                    Types.requiredGroup()
+                                                            .addField(
+                                                                    type(
+                                                                            Column.of(
+                                                                                    "key",
+                                                                                    Column.Type
+                                                                                            .TEXT)))
+                                                            .addField(
+                                                                    type(
+                                                                            Column.optional(
+                                                                                    "value",
+                                                                                    Column.Type
+                                                                                            .BYTES)))
+                                                            .named("element"))
+                                            .named("list"))
                             .named(column.name());
             case INT -> Types.primitive(PrimitiveTypeName.INT32, repetition).named(column.name());
             case LONG -> Types.primitive(PrimitiveTypeName.INT64, repetition).named(column.name());
@@ -78,6 +103,8 @@ final class RowWriteSupport extends WriteSupport<@Nullable Object[]> {
                 to.startField(column.name(), i);
                 switch (column.type()) {
                     case TEXT -> to.addBinary(Binary.fromString((String) value));
+                    case BYTES -> to.addBinary(Binary.fromConstantByteArray((byte[]) value));
+                    case HEADERS -> write(to, (Header[]) value);
                     case INT -> to.addInteger((Integer) value);
                     case LONG -> to.addLong((Long) value);
                     case TIME ->
@@ -87,5 +114,34 @@ final class RowWriteSupport extends WriteSupport<@Nullable Object[]> {
             }
         }
         to.endMessage();
+    }
+
+    private static void write(RecordConsumer to, Header[] headers) {
+        to.startGroup();
+        if (headers.length > 0) {
+            to.startField("list", 0);
+            for (Header header : headers) {
+                to.startGroup();
+                to.startField("element", 0);
+                write(to, header);
+                to.endField("element", 0);
+                to.endGroup();
+            }
+            to.endField("list", 0);
+        }
+        to.endGroup();
+    }
+
+    private static void write(RecordConsumer to, Header header) {
+        to.startGroup();
+        to.startField("key", 0);
+        to.addBinary(Binary.fromString(header.key()));
+        to.endField("key", 0);
+        if (header.value() != null) {
+            to.startField("value", 1);
+            to.addBinary(Binary.fromConstantByteArray(header.value()));
+            to.endField("value", 1);
+        }
+        to.endGroup();
     }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// The options that name an earlier moment of a cluster.
-final class MomentOptions {
+public final class MomentOptions {
     @Option(
             names = "--at",
             description =
@@ -25,16 +25,16 @@ final class MomentOptions {
     private final Instant now = Instant.now();
 
     /// As it was typed: the same when a command is repeated later.
-    String typed() {
+    public String typed() {
         return "at=" + at + " point=" + point;
     }
 
-    boolean given() {
+    public boolean given() {
         return at != null || point != null;
     }
 
     /// The newest tick when neither option is given.
-    Moment moment() throws CommandFailure {
+    public Moment moment() throws CommandFailure {
         if (at != null && point != null) {
             throw new CommandFailure("--at and --point name two moments: give one of them");
         }

@@ -34,7 +34,7 @@ import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 /// Reads and checks the file of `--command-config`, before Kafka's clients do: their errors quote
 /// values, and so parts of passwords. Errors here name the key, and have no cause that `--verbose`
 /// could print. Stateless.
-final class CommandConfig {
+public final class CommandConfig {
     /// Room for certificates in the file itself.
     private static final int BYTES_MAX = 1 << 20;
 
@@ -49,12 +49,18 @@ final class CommandConfig {
 
     /// @param ownLogin the command has a user, so the file needs none
     static Properties read(Path file, boolean ownLogin) throws CommandFailure {
+        return read("--command-config", file, ownLogin);
+    }
+
+    /// @param option that names the file, for messages
+    public static Properties read(String option, Path file, boolean ownLogin)
+            throws CommandFailure {
         String text;
         try {
             text = TextFile.read(file, BYTES_MAX).textOrLatin1();
         } catch (IOException e) {
             throw new CommandFailure(
-                    "cannot read --command-config: " + file + ": " + e.getMessage(), e);
+                    "cannot read " + option + ": " + file + ": " + e.getMessage(), e);
         }
         try {
             Properties properties = parsed(text);
@@ -64,8 +70,7 @@ final class CommandConfig {
             }
             return properties;
         } catch (IOException e) {
-            throw new CommandFailure(
-                    "cannot use --command-config: " + file + ": " + e.getMessage());
+            throw new CommandFailure("cannot use " + option + ": " + file + ": " + e.getMessage());
         }
     }
 

@@ -18,19 +18,19 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// DuckDB, which reads Parquet with code that is not ours. Owner: the test's thread.
-final class Sql implements AutoCloseable {
+public final class Sql implements AutoCloseable {
     private static final Pattern EXAMPLE = Pattern.compile("(?ms)^```sql\n(.*?)^```");
 
     private final Connection connection;
 
     /// @param folder where relative file names begin
-    Sql(Path folder) throws SQLException {
+    public Sql(Path folder) throws SQLException {
         connection = DriverManager.getConnection("jdbc:duckdb:");
         var _ = rows("SET file_search_path='" + folder + "'");
         var _ = rows("SET TimeZone='UTC'");
     }
 
-    List<Map<String, @Nullable Object>> rows(String query) throws SQLException {
+    public List<Map<String, @Nullable Object>> rows(String query) throws SQLException {
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
         try (Statement statement = connection.createStatement()) {
             if (!statement.execute(query)) {
@@ -49,7 +49,7 @@ final class Sql implements AutoCloseable {
     }
 
     /// The rows that the example of a page gives which has these words in its comment.
-    List<Map<String, @Nullable Object>> example(Path page, String words)
+    public List<Map<String, @Nullable Object>> example(Path page, String words)
             throws IOException, SQLException {
         return rows(
                 EXAMPLE.matcher(Files.readString(page))

@@ -111,15 +111,43 @@ public final class BucketSnapshot {
     /// @param ignoreTicks see [Moment#END_OF_JOURNALS]
     public static BucketSnapshot newest(ObjectStore store, BucketSurvey survey, boolean ignoreTicks)
             throws ObjectStoreException {
+        return newest(store, survey, ignoreTicks, Detail.SLIM);
+    }
+
+    /// As [#forTopics], with all findings that a restore of the cluster would have.
+    public static BucketSnapshot whole(ObjectStore store, Moment moment)
+            throws ObjectStoreException, RecoveryException {
+        BucketSnapshot snapshot =
+                switch (moment) {
+                    case Moment.Newest newest ->
+                            newest(
+                                    store,
+                                    BucketSurvey.read(store),
+                                    newest.ignoreTicks(),
+                                    Detail.WHOLE);
+                    case Moment.Past past -> past(store, past, Detail.WHOLE);
+                };
+        if (store.past().isPresent()) {
+            snapshot.findings.addAll(MissingVersions.ofBucket(store));
+        }
+        if (moment instanceof Moment.Newest) {
+            snapshot.findings.addAll(MissingVersions.ofJournals(store, snapshot.history.shards()));
+        }
+        return snapshot;
+    }
+
+    private static BucketSnapshot newest(
+            ObjectStore store, BucketSurvey survey, boolean ignoreTicks, Detail detail)
+            throws ObjectStoreException {
         List<Finding> findings = new ArrayList<>(survey.findings());
-        try (EarlyListing listing = new EarlyListing(store, Detail.SLIM)) {
+        try (EarlyListing listing = new EarlyListing(store, detail)) {
             ClusterHistory history =
-                    new TickChoice(store, survey, Detail.SLIM).read(ignoreTicks, listing, findings);
+                    new TickChoice(store, survey, detail).read(ignoreTicks, listing, findings);
             findings.addAll(history.missingShards(store));
             NavigableSet<String> known = history.knownFolders();
             try (var unknown = BackgroundRead.start(() -> UnknownTopics.find(store, known))) {
                 BucketSnapshot snapshot =
-                        new BucketSnapshot(store, history, listing, findings, Detail.SLIM);
+                        new BucketSnapshot(store, history, listing, findings, detail);
                 if (findings.stream()
                         .noneMatch(finding -> finding.kind() == Kind.MISSING_CHECKPOINT)) {
                     findings.addAll(unknown.await());

@@ -67,6 +67,14 @@ public final class TickFinder {
         return (log.tellsOf(from) ? log.before(from) : log.from(from)).map(TickLog.Found::place);
     }
 
+    /// A generation's first tick that was taken at or after a time; empty when the bucket has none.
+    public Optional<Moment.Exact> takenFrom(int generation, long timeMs)
+            throws ObjectStoreException, RecoveryException {
+        return log(Lineage.read(store), generation)
+                .from(Instant.ofEpochMilli(timeMs), found -> found.tick().timeMs() >= timeMs)
+                .map(TickLog.Found::place);
+    }
+
     private Moment.Exact at(Instant time) throws ObjectStoreException, RecoveryException {
         Lineage lineage = Lineage.read(store);
         List<Integer> lived = lineage.lived(store);

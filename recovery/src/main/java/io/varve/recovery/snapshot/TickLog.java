@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.image.MetadataImage;
 
@@ -169,11 +170,17 @@ final class TickLog {
 
     /// The first tick from a time on whose journals are left.
     Optional<Found> from(Instant time) throws ObjectStoreException {
+        return from(time, _ -> true);
+    }
+
+    /// The same among those that pass a test.
+    Optional<Found> from(Instant time, Predicate<Found> wanted) throws ObjectStoreException {
         for (int at = Math.max(0, newestStartBefore(time)); at < starts.size(); at++) {
             Stretch stretch = stretch(at);
             Optional<Found> first =
                     Stream.concat(stretch.inherited().stream(), stretch.ticks().stream())
                             .filter(found -> stretch.whole() && !found.completeAt().isBefore(time))
+                            .filter(wanted)
                             .findFirst();
             if (first.isPresent()) {
                 return first;

@@ -14,14 +14,18 @@ public record Column(String name, Type type, boolean optional) {
         /// `Long`
         LONG,
         /// `Instant`, to the microsecond
-        TIME
+        TIME,
+        /// `byte[]`
+        BYTES,
+        /// Kafka's `Header[]`
+        HEADERS
     }
 
-    static Column of(String name, Type type) {
+    public static Column of(String name, Type type) {
         return new Column(name, type, false);
     }
 
-    static Column optional(String name, Type type) {
+    public static Column optional(String name, Type type) {
         return new Column(name, type, true);
     }
 }

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 
 /// All aborted transactions of a partition, from the indexes of its segment objects and from what
 /// the journals say behind them; no records are read. Stateless.
-final class AbortedTransactions {
+public final class AbortedTransactions {
     private AbortedTransactions() {}
 
     /// By marker offset.
@@ -46,7 +46,7 @@ final class AbortedTransactions {
     }
 
     /// Those whose marker is in the part of the object that counts.
-    private static List<AbortedTxn> ending(
+    public static List<AbortedTxn> ending(
             ObjectStore store, PartitionManifest manifest, PartitionPlan plan, SegmentEntry entry)
             throws ObjectStoreException {
         long end = Math.min(entry.endOffset(), plan.archivedEnd());

@@ -24,7 +24,7 @@ import org.apache.kafka.common.internals.Topic;
 
 /// The offsets that groups have in topics: at a snapshot's moment, and in a deleted topic just
 /// before its deletion. Stateless.
-final class TopicGroups {
+public final class TopicGroups {
 
     /// The time of a deletion is that of a journal, so the coordinators may have removed the
     /// offsets a little before it.
@@ -35,7 +35,7 @@ final class TopicGroups {
     /// @param notes told what may be missing
     /// @return by topic id, then by group
     /// @throws RecoveryException the offsets cannot be read
-    static Map<Uuid, Map<String, Map<Integer, Long>>> of(
+    public static Map<Uuid, Map<String, Map<Integer, Long>>> of(
             ObjectStore store,
             BucketSnapshot snapshot,
             List<TopicSource> sources,

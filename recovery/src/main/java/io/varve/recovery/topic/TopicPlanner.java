@@ -59,7 +59,7 @@ public final class TopicPlanner {
 
     /// The topics that a request means, each once. Of an undelete at an earlier moment also those
     /// that were not deleted since.
-    static List<TopicSource> plan(BucketSnapshot snapshot, TopicRequest request)
+    public static List<TopicSource> plan(BucketSnapshot snapshot, TopicRequest request)
             throws ObjectStoreException, RecoveryException {
         return new Planning(snapshot, request).plan();
     }

@@ -35,7 +35,7 @@ public record TopicRequest(
         }
 
         /// Internal topics match no pattern.
-        static boolean matches(String pattern, String topic) {
+        public static boolean matches(String pattern, String topic) {
             String regex =
                     Pattern.quote(pattern.replaceAll("\\*+", "*"))
                             .replace("*", "\\E.*\\Q")
