@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.state;
+import io.varve.manifest.state.SourceEpochs;
+import java.util.OptionalInt;
 
 import io.varve.broker.log.HotLease;
 import io.varve.broker.log.HotRange;
@@ -52,6 +54,8 @@ public final class PartitionReplica implements PartitionView {
     private volatile boolean closed;
     private volatile long replacedEnd;
     private volatile long plainFromIndex;
+    private volatile long gapsEnd;
+    private volatile boolean isLinkEnded;
     private final AtomicLong compactedEnd = new AtomicLong();
     private boolean isHoldWanted; // guarded by lock
     private long heldUntilMs = Long.MIN_VALUE; // guarded by lock
@@ -65,7 +69,19 @@ public final class PartitionReplica implements PartitionView {
         this.topicRecord = ledger.topicRecord();
         this.manifest = ledger.manifest();
         this.replacedEnd = ledger.archivedEnd(); // a checkpoint does not tell
+        this.gapsEnd = sourceEnd(ledger); // nor this
         publish();
+    }
+
+    private static long sourceEnd(PartitionLedger ledger) {
+        long end = 0;
+        for (EpochStart start : ledger.epochs()) {
+            if (!SourceEpochs.isOfSource(start.epoch(), ledger.baseEpoch())) {
+                return Math.min(end, start.startOffset());
+            }
+            end = ledger.highWatermark();
+        }
+        return end;
     }
 
     private void publish() {
@@ -151,6 +167,35 @@ public final class PartitionReplica implements PartitionView {
         return plainFromIndex;
     }
 
+    /// A batch without records ends here. Apply thread.
+    void gapUpTo(long endOffset) {
+        gapsEnd = endOffset;
+    }
+
+    @Override
+    public long gapsEnd() {
+        return gapsEnd;
+    }
+
+    @Override
+    public void endLink() {
+        isLinkEnded = true;
+    }
+
+    public boolean isLinkEnded() {
+        return isLinkEnded;
+    }
+
+    /// The leader epoch of the last batch that is applied.
+    public OptionalInt latestEpoch() {
+        return read(PartitionLedger::latestEpoch);
+    }
+
+    @Override
+    public List<ProducerState> sourceTransactions() {
+        return read(PartitionLedger::openTransactions).stream().filter(ProducerState::isOfSource).toList();
+    }
+
     void close() {
         closed = true;
     }
@@ -182,8 +227,7 @@ public final class PartitionReplica implements PartitionView {
     @Override
     public boolean inTransaction(long producerId, short producerEpoch) {
         ProducerState producer = producer(producerId);
-        return producer != null
-                && producer.producerEpoch() == producerEpoch
+        return producer != null && !producer.isOfSource() && producer.producerEpoch() == producerEpoch
                 && producer.openTxnFirstOffset().isPresent();
     }
 
@@ -359,7 +403,8 @@ public final class PartitionReplica implements PartitionView {
 
     @Override
     public Collection<ProducerState> producers() {
-        return read(PartitionLedger::producers);
+        return read(PartitionLedger::producers).stream()
+            .filter(producer -> !producer.isOfSource() || producer.openTxnFirstOffset().isPresent()).toList();
     }
 
     @Override

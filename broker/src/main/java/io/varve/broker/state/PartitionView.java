@@ -116,6 +116,19 @@ public interface PartitionView {
 
     Collection<ProducerState> producers();
 
+    /// Producers of a link's source that have a transaction open, by its first offset.
+    default List<ProducerState> sourceTransactions() {
+        return List.of();
+    }
+
+    /// From this offset on, local disk has no batch that stands for a gap of a link's source.
+    default long gapsEnd() {
+        return 0;
+    }
+
+    /// This broker's writer takes no batches of a link from now on.
+    default void endLink() {}
+
     /// Bytes of this partition on local disk.
     long localBytes();
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.state;
+import io.varve.manifest.batch.BatchHeader;
 
 import io.varve.broker.log.CommandSlice;
 import io.varve.broker.log.DataSlice;
@@ -221,6 +222,9 @@ public final class ShardState {
                 ledger.append(batch, data.leaderEpoch(), lastFrameTimeMs);
                 if (batch.transactional() || batch.kind() != BatchFacts.Kind.DATA) {
                     replica.plainFrom(index + 1);
+                }
+                if (batch.sizeInBytes() == BatchHeader.HEADER_BYTES && !batch.hasProducer()) {
+                    replica.gapUpTo(batch.endOffset());
                 }
             }
             replica.history().appended(data.baseOffset(), lastFrameTimeMs, data.length());

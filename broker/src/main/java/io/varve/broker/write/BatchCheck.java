@@ -79,6 +79,9 @@ public final class BatchCheck {
                 return bad;
             }
         }
+        if (request.origin() == Origin.LINK) {
+            return checkCopied(good);
+        }
         long nowMs = clock.millis();
         List<Checked> walked = new ArrayList<>(good.checked().size());
         for (Checked batch : good.checked()) {
@@ -96,6 +99,20 @@ public final class BatchCheck {
         return BatchConversion.needed(request, walked.getFirst().header())
                 ? BatchConversion.convert(request.rules(), walked.getFirst(), bytesMax(request))
                 : new Result.Good(batches, walked);
+    }
+
+    private static Result checkCopied(Result.Good good) {
+        BatchHeader first = good.checked().getFirst().header();
+        long end = first.baseOffset();
+        for (Checked batch : good.checked()) {
+            BatchHeader header = batch.header();
+            if (header.baseOffset() != end || header.partitionLeaderEpoch() < 0
+                    || header.partitionLeaderEpoch() != first.partitionLeaderEpoch()) {
+                return new Result.Bad(Errors.INVALID_RECORD, "batches of a link do not follow in one epoch: first=" + first + ", end=" + end + ", next=" + header);
+            }
+            end = header.endOffset();
+        }
+        return good;
     }
 
     private String nameOf(PartitionId id) {
@@ -177,7 +194,10 @@ public final class BatchCheck {
         try {
             header.verify();
             if (header.isControl() && request.origin() != Origin.CLIENT) {
-                header.facts(); // a control batch is a transaction marker
+                boolean isMarker = header.isMarker();
+                if (!isMarker && request.origin() != Origin.LINK) {
+                    return new Result.Bad(Errors.CORRUPT_MESSAGE, "control batch is no transaction marker: baseOffset=" + header.baseOffset());
+                }
             }
         } catch (CorruptBatchException e) {
             return new Result.Bad(Errors.CORRUPT_MESSAGE, String.valueOf(e.getMessage()));

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.write;
+import org.jspecify.annotations.Nullable;
+import io.varve.broker.state.PartitionReplica;
+import io.varve.manifest.state.SourceEpochs;
 
 import io.varve.broker.log.CommandSlice;
 import io.varve.broker.log.DataSlice;
@@ -150,18 +153,44 @@ final class FrameBuilder {
                             "partition is moving to another shard: partition=" + id));
             return;
         }
-        int epoch = partition.replica().baseEpoch() + Math.toIntExact(leading.term());
+        int ownEpoch = partition.replica().baseEpoch() + Math.toIntExact(leading.term());
+        int epoch = ownEpoch;
         int start = body.position();
         List<BatchFacts> facts = new ArrayList<>();
         for (Pending.Append append : appends) {
-            if (body.position() - start + append.sizeInBytes() > SLICE_BYTES_TARGET) {
+            boolean isCopied = append.request().origin() == Origin.LINK;
+            int next = isCopied ? append.batches().checked().getFirst().header().partitionLeaderEpoch() : ownEpoch;
+            if (next != epoch || body.position() - start + append.sizeInBytes() > SLICE_BYTES_TARGET) {
                 addSlice(id, epoch, start, facts);
+                epoch = next;
                 start = body.position();
                 facts.clear();
             }
-            place(partition, epoch, append, facts);
+            if (isCopied) {
+                placeCopied(partition, epoch, append, facts);
+            } else {
+                place(partition, epoch, append, facts);
+            }
         }
         addSlice(id, epoch, start, facts);
+    }
+
+    /// The batches of a link stay as they are, and their producers are not judged.
+    private void placeCopied(SpeculativePartition partition, int epoch, Pending.Append append, List<BatchFacts> facts) {
+        PartitionReplica replica = partition.replica();
+        List<BatchCheck.Checked> batches = append.batches().checked();
+        long base = batches.getFirst().header().baseOffset();
+        if (partition.refusesLink() || !SourceEpochs.isOfSource(epoch, replica.baseEpoch())) {
+            append.refuse(Errors.POLICY_VIOLATION, "partition takes no batches of a link any more: partition=" + replica.id() + ", sourceEpoch=" + epoch + ", baseEpoch=" + replica.baseEpoch());
+        } else if (base != partition.end()) {
+            append.refuse(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, "batches of a link are not at the end: partition=" + replica.id() + ", baseOffset=" + base + ", end=" + partition.end());
+        } else {
+            body.put(append.batches().batches().duplicate());
+            batches.forEach(batch -> facts.add(batch.header().facts()));
+            long end = facts.getLast().endOffset();
+            partition.advance(end, epoch, Map.of());
+            placed.add(new Frame.Placed(append, base, end, OptionalLong.empty(), replica));
+        }
     }
 
     private void addSlice(PartitionId id, int epoch, int start, List<BatchFacts> facts) {
@@ -199,7 +228,7 @@ final class FrameBuilder {
             own.add(fact);
             end = fact.endOffset();
         }
-        partition.advance(end, producers);
+        partition.advance(end, epoch, producers);
         facts.addAll(own);
         for (BatchFacts fact : own) {
             if (fact.kind() != BatchFacts.Kind.DATA) {
@@ -240,6 +269,20 @@ final class FrameBuilder {
         if (state == null) {
             state = partition.producer(fact.producerId());
         }
+        boolean isOpenAtSource = state != null && state.isOfSource() && state.openTxnFirstOffset().isPresent();
+        if (isOpenAtSource != (request.origin() == Origin.LINK_END)) {
+            // Retriable: the leader aborts what the source left open.
+            return new ProducerRules.Verdict.Refused(Errors.NOT_LEADER_OR_FOLLOWER,
+                (isOpenAtSource ? "the source of a link left a transaction with this producer id open, retry" : "transaction has ended already") + ": producerId=" + fact.producerId());
+        } else if (isOpenAtSource) {
+            producers.put(fact.producerId(), ProducerState.forgotten(fact.producerId(), timeMs));
+            return new ProducerRules.Verdict.Fits();
+        }
+        return judge(partition, producers, request, fact, state == null || state.isOfSource() ? null : state);
+    }
+
+    /// @param state of a producer of this cluster
+    private ProducerRules.Verdict judge(SpeculativePartition partition, Map<Long, ProducerState> producers, AppendRequest request, BatchFacts fact, @Nullable ProducerState state) {
         ProducerRules.Verdict verdict =
                 ProducerRules.check(state, fact, request.origin(), request.transactionVersion());
         boolean afterLoss = state != null && skipsLostBatches(partition, state, fact, verdict);

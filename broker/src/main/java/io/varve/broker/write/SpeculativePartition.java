@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.write;
+import io.varve.manifest.state.SourceEpochs;
 
 import io.varve.broker.state.PartitionReplica;
 import io.varve.manifest.state.ProducerState;
@@ -14,6 +15,7 @@ final class SpeculativePartition {
     private final PartitionReplica replica;
     private final Map<Long, ProducerState> producers = new HashMap<>();
     private long end;
+    private int lastEpoch = -1;
     private int framesInFlight;
     private boolean closing;
 
@@ -35,8 +37,15 @@ final class SpeculativePartition {
         return assumed != null ? assumed : replica.producer(producerId);
     }
 
+    /// Whether the link may not append any more: it was ended, or this cluster has written here.
+    boolean refusesLink() {
+        int epoch = lastEpoch >= 0 ? lastEpoch : replica.latestEpoch().orElse(-1);
+        return replica.isLinkEnded() || (epoch >= 0 && !SourceEpochs.isOfSource(epoch, replica.baseEpoch()));
+    }
+
     /// Takes over what a request would make of the partition.
-    void advance(long newEnd, Map<Long, ProducerState> changed) {
+    void advance(long newEnd, int epoch, Map<Long, ProducerState> changed) {
+        lastEpoch = epoch;
         end = newEnd;
         producers.putAll(changed);
     }

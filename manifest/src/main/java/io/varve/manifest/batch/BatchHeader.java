@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.manifest.batch;
+import java.util.List;
 
 import io.varve.manifest.codec.Crc32c;
 import io.varve.manifest.state.BatchFacts;
@@ -38,6 +39,9 @@ public final class BatchHeader {
     private static final int PRODUCER_EPOCH_AT = 51;
     private static final int BASE_SEQUENCE_AT = 53;
     private static final int RECORD_COUNT_AT = 57;
+
+    /// No producer has it: tells a gap from an empty batch that compaction left.
+    static final int GAP_SEQUENCE = -2;
 
     private static final int COMPRESSION_MASK = 0x07;
     private static final int LOG_APPEND_TIME_FLAG = 0x08;
@@ -170,6 +174,19 @@ public final class BatchHeader {
         return (attributes() & CONTROL_FLAG) != 0;
     }
 
+    /// Whether it ends a transaction. The source of a link also has control batches that do not:
+    /// those that compaction emptied, and those of other types.
+    ///
+    /// @throws CorruptBatchException when a control batch cannot be read
+    public boolean isMarker() {
+        return isControl() && Batches.markerOf(this).isPresent();
+    }
+
+    /// Whether it only stands for offsets that the source of a link does not have: [Batches#gap].
+    public boolean isGap() {
+        return sizeInBytes == HEADER_BYTES && baseSequence() == GAP_SEQUENCE && producerId() < 0;
+    }
+
     public TimestampType timestampType() {
         return (attributes() & LOG_APPEND_TIME_FLAG) != 0
                 ? TimestampType.LOG_APPEND_TIME
@@ -205,6 +222,20 @@ public final class BatchHeader {
     /// The batch's bytes as a read-write view: position 0, limit at its end. Not a copy.
     public ByteBuffer bytes() {
         return buffer.slice(position, sizeInBytes);
+    }
+
+    /// The bytes of one or more batches. Not a copy if they follow one another in one buffer.
+    @SuppressWarnings("ReferenceEquality") // equal buffers are not the same memory
+    public static ByteBuffer joined(List<BatchHeader> batches) {
+        BatchHeader first = batches.getFirst();
+        int end = first.position;
+        for (BatchHeader batch : batches) {
+            if (batch.buffer != first.buffer || batch.position != end) {
+                return Batches.joined(batches.stream().map(BatchHeader::bytes).toList());
+            }
+            end += batch.sizeInBytes;
+        }
+        return first.buffer.slice(first.position, end - first.position);
     }
 
     /// CRC32C of the bytes that it covers, as they are now.
@@ -261,13 +292,15 @@ public final class BatchHeader {
 
     /// What state depends on. Reads the marker of a control batch, else only the header.
     ///
-    /// @throws CorruptBatchException when a control batch holds no transaction marker
+    /// A control batch that is no marker counts as data without a producer.
+    ///
+    /// @throws CorruptBatchException when a control batch cannot be read
     public BatchFacts facts() {
         if (!isControl()) {
             return facts(BatchFacts.Kind.DATA, -1);
         }
-        Batches.Marker marker = Batches.markerOf(this);
-        return facts(marker.kind(), marker.coordinatorEpoch());
+        return Batches.markerOf(this).map(marker -> facts(marker.kind(), marker.coordinatorEpoch()))
+            .orElseGet(() -> new BatchFacts(baseOffset(), lastOffsetDelta() + 1, sizeInBytes, maxTimestampMs(), -1, (short) -1, -1, false, BatchFacts.Kind.DATA, -1));
     }
 
     private BatchFacts facts(BatchFacts.Kind kind, int coordinatorEpoch) {

@@ -24,6 +24,9 @@ public final class Batches {
     /// From this size on, joining checksums costs less than summing the bytes.
     private static final int LARGE_BYTES = 8 << 10;
 
+    /// The most offsets that one batch can span.
+    public static final int OFFSETS_MAX = Integer.MAX_VALUE;
+
     private Batches() {}
 
     /// A transaction marker.
@@ -205,14 +208,23 @@ public final class Batches {
     /// A batch without records over the offsets `[baseOffset, endOffset)`: tells a reader how far
     /// it got where compaction left nothing.
     public static ByteBuffer empty(long baseOffset, long endOffset, int leaderEpoch) {
+        return empty(baseOffset, endOffset, leaderEpoch, RecordBatch.NO_SEQUENCE);
+    }
+
+    /// An [#empty] batch over offsets that the source of a link does not have. It keeps the offsets
+    /// of logs and packs dense, so that a real hole is still noticed. Fetches leave it out.
+    public static ByteBuffer gap(long baseOffset, long endOffset, int leaderEpoch) {
+        return empty(baseOffset, endOffset, leaderEpoch, BatchHeader.GAP_SEQUENCE);
+    }
+
+    private static ByteBuffer empty(long baseOffset, long endOffset, int leaderEpoch, int sequence) {
         ByteBuffer batch = ByteBuffer.allocate(BatchHeader.HEADER_BYTES);
         DefaultRecordBatch.writeEmptyHeader(
                 batch,
                 BatchHeader.MAGIC,
                 RecordBatch.NO_PRODUCER_ID,
                 RecordBatch.NO_PRODUCER_EPOCH,
-                RecordBatch.NO_SEQUENCE,
-                baseOffset,
+                sequence, baseOffset,
                 endOffset - 1,
                 leaderEpoch,
                 TimestampType.CREATE_TIME,
@@ -222,19 +234,24 @@ public final class Batches {
         return batch.flip();
     }
 
-    static Marker markerOf(BatchHeader batch) {
+    /// @return empty for a control batch without a record or of another type
+    static Optional<Marker> markerOf(BatchHeader batch) {
         try {
             Iterator<Record> records = records(batch.bytes()).records().iterator();
             if (!records.hasNext()) {
-                throw new CorruptBatchException(
-                        "control batch without a record: baseOffset=" + batch.baseOffset());
+                return Optional.empty();
             }
-            EndTransactionMarker marker = EndTransactionMarker.deserialize(records.next());
+            Record record = records.next();
+            ControlRecordType type = ControlRecordType.parse(record.key());
+            if (type != ControlRecordType.COMMIT && type != ControlRecordType.ABORT) {
+                return Optional.empty();
+            }
+            EndTransactionMarker marker = EndTransactionMarker.deserialize(record);
             BatchFacts.Kind kind =
                     marker.controlType() == ControlRecordType.COMMIT
                             ? BatchFacts.Kind.COMMIT_MARKER
                             : BatchFacts.Kind.ABORT_MARKER;
-            return new Marker(kind, marker.coordinatorEpoch());
+            return Optional.of(new Marker(kind, marker.coordinatorEpoch()));
         } catch (CorruptBatchException e) {
             throw e;
         } catch (RuntimeException e) {

@@ -90,21 +90,21 @@ public final class PartitionLedger {
                             + highWatermark);
         }
         epochs.add(leaderEpoch, batch.baseOffset());
-        appendProducer(batch, frameTimeMs);
+        appendProducer(batch, SourceEpochs.isOfSource(leaderEpoch, baseEpoch), frameTimeMs);
         highWatermark = batch.endOffset();
         snapshot = null;
     }
 
-    private void appendProducer(BatchFacts batch, long frameTimeMs) {
+    private void appendProducer(BatchFacts batch, boolean ofSource, long frameTimeMs) {
         if (!batch.hasProducer()) {
             return;
         }
         switch (batch.kind()) {
-            case DATA -> producers.append(batch, frameTimeMs);
-            case COMMIT_MARKER -> producers.endTransaction(batch, frameTimeMs);
+            case DATA -> producers.append(batch, ofSource, frameTimeMs);
+            case COMMIT_MARKER -> producers.endTransaction(batch, ofSource, frameTimeMs);
             case ABORT_MARKER -> {
                 // as Kafka: the stable end once this transaction is out of the way
-                Optional<Long> firstOffset = producers.endTransaction(batch, frameTimeMs);
+                Optional<Long> firstOffset = producers.endTransaction(batch, ofSource, frameTimeMs);
                 firstOffset.ifPresent(first ->
                         aborted.add(
                                 new AbortedTxn(

@@ -26,7 +26,11 @@ final class ProducerTable {
         producers.forEach(this::replace);
     }
 
-    void append(BatchFacts batch, long frameTimeMs) {
+    /// @param ofSource a link copied the batch: it counts only as part of an open transaction
+    void append(BatchFacts batch, boolean ofSource, long frameTimeMs) {
+        if (ofSource && !batch.transactional()) {
+            return;
+        }
         ProducerState old = byId.get(batch.producerId());
         List<ProducerBatch> window =
                 old != null && old.producerEpoch() == batch.producerEpoch()
@@ -43,11 +47,8 @@ final class ProducerTable {
         if (open.isEmpty() && batch.transactional()) {
             open = OptionalLong.of(batch.baseOffset());
         }
-        replace(
-                new ProducerState(
-                        batch.producerId(),
-                        batch.producerEpoch(),
-                        old == null ? NO_COORDINATOR_EPOCH : old.coordinatorEpoch(),
+        int coordinatorEpoch = old == null || old.isOfSource() ? NO_COORDINATOR_EPOCH : old.coordinatorEpoch();
+        replace( new ProducerState( batch.producerId(), batch.producerEpoch(), ofSource ? ProducerState.OF_SOURCE : coordinatorEpoch,
                         frameTimeMs,
                         open,
                         withLast(window, added)));
@@ -64,15 +65,14 @@ final class ProducerTable {
     }
 
     /// @return first offset of the transaction that the marker ends; empty when none was open
-    Optional<Long> endTransaction(BatchFacts marker, long frameTimeMs) {
+    Optional<Long> endTransaction(BatchFacts marker, boolean ofSource, long frameTimeMs) {
         ProducerState old = byId.get(marker.producerId());
         List<ProducerBatch> window =
                 old != null && old.producerEpoch() == marker.producerEpoch()
                         ? old.batches()
                         : List.of();
-        replace(
-                new ProducerState(
-                        marker.producerId(),
+        boolean endsSources = old != null && old.isOfSource() && old.openTxnFirstOffset().isPresent();
+        replace(ofSource || endsSources ? ProducerState.forgotten(marker.producerId(), frameTimeMs) : new ProducerState( marker.producerId(),
                         marker.producerEpoch(),
                         marker.coordinatorEpoch(),
                         frameTimeMs,
