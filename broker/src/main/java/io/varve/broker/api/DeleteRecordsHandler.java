@@ -2,6 +2,7 @@
 package io.varve.broker.api;
 
 import io.varve.broker.log.ShardCommand;
+import io.varve.broker.metadata.ReadOnlyTopics;
 import io.varve.broker.state.CommandOutcome;
 import io.varve.broker.state.PartitionView;
 import java.util.ArrayList;
@@ -70,6 +71,9 @@ final class DeleteRecordsHandler {
     private CompletableFuture<Done> delete(String topic, DeleteRecordsPartition asked) {
         if (Topic.isInternal(topic)) {
             return CompletableFuture.completedFuture(refused(Errors.INVALID_TOPIC_EXCEPTION));
+        }
+        if (partitions.topic(topic, Uuid.ZERO_UUID).flatMap(partitions::whyReadOnly).isPresent()) {
+            return CompletableFuture.completedFuture(refused(ReadOnlyTopics.ERROR));
         }
         return switch (partitions.place(topic, Uuid.ZERO_UUID, asked.partitionIndex())) {
             case PartitionPlace.Unknown unknown ->

@@ -2,6 +2,7 @@
 package io.varve.broker.api;
 
 import io.varve.broker.metadata.PartitionEpochs;
+import io.varve.broker.metadata.ReadOnlyTopics;
 import io.varve.broker.shard.Shard;
 import io.varve.broker.state.Leadership;
 import io.varve.broker.state.PartitionView;
@@ -30,6 +31,11 @@ final class Partitions {
                 !Uuid.ZERO_UUID.equals(id)
                         ? cluster.image().topics().getTopic(id)
                         : name == null ? null : cluster.image().topics().getTopic(name));
+    }
+
+    /// See [ReadOnlyTopics#why].
+    Optional<String> whyReadOnly(TopicImage topic) {
+        return ReadOnlyTopics.why(cluster.image(), topic);
     }
 
     /// What a request is told about a topic that is not there.

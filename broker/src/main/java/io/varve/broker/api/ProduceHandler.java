@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.api;
 
+import io.varve.broker.metadata.ReadOnlyTopics;
 import io.varve.broker.network.Request;
 import io.varve.broker.transactions.TransactionGate;
 import io.varve.broker.write.Acks;
@@ -186,6 +187,10 @@ final class ProduceHandler {
                     partition.index(),
                     Errors.INVALID_TOPIC_EXCEPTION,
                     "clients cannot write to an internal topic: topic=" + image.get().name());
+        }
+        Optional<String> readOnly = partitions.whyReadOnly(image.get());
+        if (readOnly.isPresent()) {
+            return refused(partition.index(), ReadOnlyTopics.ERROR, readOnly.get());
         }
         MemoryRecords records = (MemoryRecords) partition.records();
         RecordBatch batch;

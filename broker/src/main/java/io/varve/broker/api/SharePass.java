@@ -10,6 +10,7 @@ import io.varve.broker.share.SharePartition;
 import io.varve.broker.share.SharePartitions;
 import io.varve.broker.state.PartitionView;
 import io.varve.manifest.PartitionId;
+import io.varve.manifest.batch.BatchHeader;
 import io.varve.manifest.state.AbortedTxn;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -90,9 +91,16 @@ final class SharePass {
             for (MutableRecordBatch batch : records.batches()) {
                 batches.add(
                         new SharePartition.Batch(
-                                batch.baseOffset(), batch.lastOffset(), isAborted(batch)));
+                                batch.baseOffset(),
+                                batch.lastOffset(),
+                                isEmpty(batch) || isAborted(batch)));
             }
             return batches;
+        }
+
+        /// It may span billions of offsets, and a member would have to answer for each.
+        private static boolean isEmpty(MutableRecordBatch batch) {
+            return batch.sizeInBytes() == BatchHeader.HEADER_BYTES;
         }
 
         private boolean isAborted(MutableRecordBatch batch) {

@@ -3,6 +3,7 @@ package io.varve.broker.coordinator;
 
 import io.varve.manifest.generation.Cut;
 import io.varve.manifest.metadata.RebuiltPartition;
+import io.varve.manifest.state.SourceEpochs;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -102,10 +103,14 @@ final class LoweredOffsets implements CommittedLoader.Corrections<CoordinatorRec
         return !corrections.isEmpty();
     }
 
-    /// Only where the client has named no leader epoch do clocks decide.
+    /// Clocks decide only where the client has named no leader epoch, or that of a link's source:
+    /// the link brings the lost records again, with their epochs.
     private static boolean isOfLostRecords(OffsetCommitValue commit, RebuiltPartition row) {
+        boolean hasOwnEpoch =
+                commit.leaderEpoch() >= 0
+                        && !SourceEpochs.isOfSource(commit.leaderEpoch(), row.baseEpoch());
         return commit.offset() > row.endOffset()
-                && (commit.leaderEpoch() >= 0
+                && (hasOwnEpoch
                         ? commit.leaderEpoch() < row.baseEpoch()
                         : commit.commitTimestamp() <= row.timeMs());
     }

@@ -441,6 +441,12 @@ final class TopicPlans {
                     twice.contains(wanted.topic())
                             ? new ApiError(Errors.INVALID_REQUEST, "Duplicate topic name.")
                             : widenError(image, topic, wanted);
+            if (topic != null) {
+                error =
+                        ReadOnlyTopics.why(image, topic)
+                                .map(why -> new ApiError(ReadOnlyTopics.ERROR, why))
+                                .orElse(error);
+            }
             if (error.isFailure() || topic == null) {
                 results.add(TopicResult.failed(wanted.topic(), error));
                 continue;

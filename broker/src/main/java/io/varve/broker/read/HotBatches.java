@@ -18,7 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// Batches of one partition on local disk on their way to a client: what is large of a row as a
-/// slice of its file, the rest as buffers. Only a row that is cut is looked into.
+/// slice of its file, the rest as buffers. Only a row that is cut, or that may have gaps of a link,
+/// is looked into.
 ///
 /// Slices are sent by the kernel, also where the log still has them in memory: it has their pages
 /// too, and sends 128 KiB for a quarter of the processor time that a copy takes. Owner: one thread;
@@ -48,6 +49,7 @@ final class HotBatches {
 
     private long firstOffset = -1;
     private long endOffset = -1;
+    private long gapEnd = -1;
     private final int bytesMax;
     private int bytesLeft;
 
@@ -109,13 +111,15 @@ final class HotBatches {
 
     /// @return whether the row was taken to its end
     private boolean take(HotRange row, HotLease lease) throws IOException {
-        if (row.baseOffset() >= offset
-                && row.endOffset() <= visibleEnd
-                && row.length() <= bytesLeft) {
+        boolean isWhole =
+                row.baseOffset() >= offset
+                        && row.endOffset() <= visibleEnd
+                        && row.length() <= bytesLeft;
+        if (isWhole && row.baseOffset() >= partition.gapsEnd()) {
             took(lease, 0, row.length(), row.baseOffset(), row.endOffset(), null);
             return true;
         }
-        return row.baseOffset() < visibleEnd && !isWellFilled() && takePart(lease);
+        return row.baseOffset() < visibleEnd && (isWhole || !isWellFilled()) && takePart(lease);
     }
 
     /// A cut row is read to be cut: not worth it for the rest of a budget.
@@ -132,7 +136,9 @@ final class HotBatches {
             endGathering();
             long position = row.range().position() + start;
             parts.add(new OutgoingRecords.FilePart(file.get(), position, length));
-            leases.add(row);
+            if (leases.isEmpty() || !leases.getLast().equals(row)) {
+                leases.add(row);
+            }
         } else {
             if (gathered.isEmpty()) {
                 gatheredFrom = from;
@@ -173,13 +179,17 @@ final class HotBatches {
             for (long next = from; next < to; ) {
                 Optional<HotBatches> batches =
                         read(partition, next, to, all.remaining(), true)
-                                .filter(found -> !found.isEmpty());
+                                .filter(found -> !found.isEmpty() || found.gapEnd() >= 0);
                 if (batches.isEmpty()) {
                     throw new IOException(
                             "rows were freed before their client took them: partition="
                                     + partition.id()
                                     + ", offset="
                                     + next);
+                }
+                if (batches.get().isEmpty()) {
+                    next = batches.get().gapEnd();
+                    continue;
                 }
                 all.put(
                         BatchReads.inMemory(batches.get().records(new UnsentMemory(length)))
@@ -205,6 +215,14 @@ final class HotBatches {
             if (batch.endOffset() <= offset) {
                 continue;
             }
+            if (batch.isGap() && batch.baseOffset() < visibleEnd) {
+                if (from >= 0) {
+                    took(row, from, to - from, first, end, bytes);
+                    from = -1;
+                }
+                gapEnd = batch.endOffset();
+                continue;
+            }
             boolean firstOfAll = isEmpty() && from < 0;
             boolean fits = batch.sizeInBytes() <= wantedMax || (firstOfAll && oneBatchAtLeast);
             if (batch.baseOffset() >= visibleEnd || !fits) {
@@ -228,6 +246,11 @@ final class HotBatches {
     /// Whether none fits or may be seen.
     boolean isEmpty() {
         return endOffset < 0;
+    }
+
+    /// End of the last gap that was passed over; negative without one.
+    long gapEnd() {
+        return gapEnd;
     }
 
     long firstOffset() {

@@ -98,7 +98,7 @@ public final class OffsetLookup {
     }
 
     /// The next record gets the leader's epoch.
-    private static int epochAt(PartitionView partition, long offset) {
+    static int epochAt(PartitionView partition, long offset) {
         if (offset >= partition.highWatermark()) {
             return partition.leaderEpoch();
         }

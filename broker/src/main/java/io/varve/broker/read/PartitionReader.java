@@ -236,7 +236,9 @@ public final class PartitionReader {
     private CompletableFuture<ReadOutcome> hotOutcome(
             Request request, long offset, HotBatches batches) {
         if (batches.isEmpty()) {
-            return done(new ReadOutcome.AtEnd());
+            return batches.gapEnd() > offset
+                    ? readAfterGap(request, offset, batches.gapEnd())
+                    : done(new ReadOutcome.AtEnd());
         }
         OutgoingRecords records = batches.records(unsent);
         long endOffset = batches.endOffset();
@@ -282,11 +284,32 @@ public final class PartitionReader {
         return cold.read(request.partition(), offset, request.maxBytes())
                 .thenCompose(read ->
                         switch (read) {
-                            case ColdRead.Found found -> done(coldOutcome(request, found));
+                            case ColdRead.Found found -> coldOutcome(request, offset, found);
                             case ColdRead.Nothing nothing ->
                                     readBehindHole(request, offset, nothing.nextOffset());
                         })
                 .exceptionally(failure -> failure(request, offset, failure));
+    }
+
+    /// The source of a link has nothing in `[from, to)`. Only where nothing may be read after that
+    /// does the reader get an empty batch, so that it gets to the end.
+    private CompletableFuture<ReadOutcome> readAfterGap(Request request, long from, long to) {
+        if (to < request.visibleEnd()) {
+            return read(request, to);
+        } else if (!request.oneBatchAtLeast() && request.maxBytes() < BatchHeader.HEADER_BYTES) {
+            return done(new ReadOutcome.AtEnd());
+        }
+        ByteBuffer gap =
+                Batches.gap(
+                        Math.max(from, to - Batches.OFFSETS_MAX),
+                        to,
+                        OffsetLookup.epochAt(request.partition(), to - 1));
+        OutgoingRecords.Part part =
+                new OutgoingRecords.BufferPart(
+                        List.of(gap), () -> CompletableFuture.completedFuture(gap.duplicate()));
+        return done(
+                new ReadOutcome.Ready(
+                        new OutgoingRecords(List.of(part), () -> {}, unsent), to, List.of()));
     }
 
     private CompletableFuture<ReadOutcome> readBehindHole(Request request, long from, long to) {
@@ -331,19 +354,24 @@ public final class PartitionReader {
                 : failure;
     }
 
-    private ReadOutcome coldOutcome(Request request, ColdRead.Found found) {
+    private CompletableFuture<ReadOutcome> coldOutcome(
+            Request request, long offset, ColdRead.Found found) {
         List<ByteBuffer> parts = found.parts();
         long endOffset = found.endOffset();
         if (endOffset > request.visibleEnd() || found.bytes() > request.maxBytes()) {
             Optional<BatchHeader> last = lastThatFits(request, found);
             if (last.isEmpty()) {
-                return new ReadOutcome.AtEnd();
+                return done(new ReadOutcome.AtEnd());
             }
             BatchHeader batch = last.get();
             endOffset = batch.endOffset();
             parts = cut(parts, batch.position() + batch.sizeInBytes());
         }
-        long end = endOffset;
+        ColdGaps gaps = ColdGaps.in(parts);
+        if (gaps.recordsEnd() < 0) {
+            return readAfterGap(request, offset, endOffset);
+        }
+        long end = gaps.positions().isEmpty() ? endOffset : gaps.recordsEnd();
         List<AbortedTxn> aborted =
                 request.committedOnly()
                         ? found.aborted().stream().filter(txn -> txn.firstOffset() < end).toList()
@@ -351,12 +379,25 @@ public final class PartitionReader {
         List<OutgoingRecords.BufferPart> buffers = new ArrayList<>();
         // Not `found` itself, which would keep all parts reachable after they were dropped.
         IntFunction<CompletableFuture<ByteBuffer>> again = found.again();
+        int position = 0;
         for (int i = 0; i < parts.size(); i++) {
             int part = i;
-            buffers.add(
-                    new OutgoingRecords.BufferPart(List.of(parts.get(i)), () -> again.apply(part)));
+            int start = position;
+            int length = parts.get(i).remaining();
+            position += length;
+            ByteBuffer kept = gaps.strip(parts.get(i), start, length);
+            if (kept.hasRemaining()) {
+                buffers.add(
+                        new OutgoingRecords.BufferPart(
+                                List.of(kept),
+                                () ->
+                                        again.apply(part)
+                                                .thenApply(bytes ->
+                                                        gaps.strip(bytes, start, length))));
+            }
         }
-        return new ReadOutcome.Ready(OutgoingRecords.fromBucket(buffers, unsent), end, aborted);
+        return done(
+                new ReadOutcome.Ready(OutgoingRecords.fromBucket(buffers, unsent), end, aborted));
     }
 
     /// What was found reaches beyond what this reader may see, or is one batch larger than it

@@ -24,7 +24,10 @@ record FetchedBatches(List<BatchHeader> batches, int converted) {
 
     /// @throws CorruptBatchException the bytes are no batches
     static FetchedBatches of(ByteBuffer fetched) {
-        ByteBuffer bytes = fetched.isReadOnly() ? ByteBuffer.allocate(fetched.remaining()).put(fetched.duplicate()).flip() : fetched.slice();
+        ByteBuffer bytes =
+                fetched.isReadOnly()
+                        ? ByteBuffer.allocate(fetched.remaining()).put(fetched.duplicate()).flip()
+                        : fetched.slice();
         List<BatchHeader> batches = new ArrayList<>();
         int converted = 0;
         int at = 0;
@@ -34,7 +37,9 @@ record FetchedBatches(List<BatchHeader> batches, int converted) {
                 break; // the next fetch brings it whole
             }
             byte magic = bytes.get(at + MAGIC_AT);
-            if (length > 0 && (magic == RecordBatch.MAGIC_VALUE_V0 || magic == RecordBatch.MAGIC_VALUE_V1)) {
+            if (length > 0
+                    && (magic == RecordBatch.MAGIC_VALUE_V0
+                            || magic == RecordBatch.MAGIC_VALUE_V1)) {
                 batches.add(convert(bytes.slice(at, LENGTH_END + length)));
                 converted++;
             } else {
@@ -50,18 +55,26 @@ record FetchedBatches(List<BatchHeader> batches, int converted) {
             RecordBatch batch = Batches.records(old).batches().iterator().next();
             batch.ensureValid();
             boolean hasBrokersTime = batch.timestampType() == TimestampType.LOG_APPEND_TIME;
-            try (MemoryRecordsBuilder builder = MemoryRecords.builder(
-                    ByteBuffer.allocate(old.remaining() + BatchHeader.HEADER_BYTES),
-                    RecordBatch.MAGIC_VALUE_V2,
-                    Compression.of(batch.compressionType()).build(),
-                    hasBrokersTime ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME,
-                    batch.baseOffset(),
-                    hasBrokersTime ? batch.maxTimestamp() : RecordBatch.NO_TIMESTAMP)) {
+            try (MemoryRecordsBuilder builder =
+                    MemoryRecords.builder(
+                            ByteBuffer.allocate(old.remaining() + BatchHeader.HEADER_BYTES),
+                            RecordBatch.MAGIC_VALUE_V2,
+                            Compression.of(batch.compressionType()).build(),
+                            hasBrokersTime
+                                    ? TimestampType.LOG_APPEND_TIME
+                                    : TimestampType.CREATE_TIME,
+                            batch.baseOffset(),
+                            hasBrokersTime ? batch.maxTimestamp() : RecordBatch.NO_TIMESTAMP)) {
                 batch.forEach(builder::append);
                 return BatchHeader.at(builder.build().buffer(), 0);
             }
         } catch (RuntimeException e) {
-            throw new CorruptBatchException("batch of an old format cannot be read: offset=" + old.getLong(0) + ", cause=" + e.getMessage(), e);
+            throw new CorruptBatchException(
+                    "batch of an old format cannot be read: offset="
+                            + old.getLong(0)
+                            + ", cause="
+                            + e.getMessage(),
+                    e);
         }
     }
 }

@@ -25,25 +25,49 @@ public final class LinkEnd {
     /// transaction.
     ///
     /// @return whether no transaction of the source is open afterwards; never fails
-    public static CompletableFuture<Boolean> abortOpen(Shard shard, PartitionView partition, InstantSource clock) {
+    public static CompletableFuture<Boolean> abortOpen(
+            Shard shard, PartitionView partition, InstantSource clock) {
         partition.endLink();
-        if (partition.appendedEnd() == partition.highWatermark() && partition.sourceTransactions().isEmpty()) {
+        if (partition.appendedEnd() == partition.highWatermark()
+                && partition.sourceTransactions().isEmpty()) {
             return CompletableFuture.completedFuture(true);
         }
         // Batches that are in flight may begin or end transactions.
         return shard.submit(new ShardCommand.Barrier(0))
-                .thenCompose(outcome -> outcome.holds() ? writeMarkers(shard, partition, clock.millis()) : CompletableFuture.completedFuture(false));
+                .thenCompose(outcome ->
+                        outcome.holds()
+                                ? writeMarkers(shard, partition, clock.millis())
+                                : CompletableFuture.completedFuture(false));
     }
 
-    private static CompletableFuture<Boolean> writeMarkers(Shard shard, PartitionView partition, long nowMs) {
-        List<AppendRequest> markers = partition.sourceTransactions().stream()
-                .map(producer -> new AppendRequest(partition.id(), abortMarker(producer.producerId(), producer.producerEpoch(), nowMs), Acks.ALL, Origin.LINK_END, AppendRules.DEFAULT))
-                .toList();
-        return CompletableFuture.allOf(shard.append(markers).stream().map(AppendTicket::done).toArray(CompletableFuture<?>[]::new))
+    private static CompletableFuture<Boolean> writeMarkers(
+            Shard shard, PartitionView partition, long nowMs) {
+        List<AppendRequest> markers =
+                partition.sourceTransactions().stream()
+                        .map(producer ->
+                                new AppendRequest(
+                                        partition.id(),
+                                        abortMarker(
+                                                producer.producerId(),
+                                                producer.producerEpoch(),
+                                                nowMs),
+                                        Acks.ALL,
+                                        Origin.LINK_END,
+                                        AppendRules.DEFAULT))
+                        .toList();
+        return CompletableFuture.allOf(
+                        shard.append(markers).stream()
+                                .map(AppendTicket::done)
+                                .toArray(CompletableFuture<?>[]::new))
                 .thenApply(_ -> partition.sourceTransactions().isEmpty());
     }
 
     static ByteBuffer abortMarker(long producerId, short producerEpoch, long nowMs) {
-        return MemoryRecords.withEndTransactionMarker(nowMs, producerId, producerEpoch, new EndTransactionMarker(ControlRecordType.ABORT, 0)).buffer();
+        return MemoryRecords.withEndTransactionMarker(
+                        nowMs,
+                        producerId,
+                        producerEpoch,
+                        new EndTransactionMarker(ControlRecordType.ABORT, 0))
+                .buffer();
     }
 }

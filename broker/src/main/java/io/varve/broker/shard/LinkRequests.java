@@ -31,11 +31,17 @@ final class LinkRequests {
         if (!batches.isEmpty()
                 && (bytes + batch.sizeInBytes() > BYTES_MAX
                         || batches.size() == FrameTable.BATCHES_MAX
-                        || batch.partitionLeaderEpoch() != batches.getLast().partitionLeaderEpoch())) {
+                        || batch.partitionLeaderEpoch()
+                                != batches.getLast().partitionLeaderEpoch())) {
             // A gap stays with the batch after it, so that no reader finds it at the end.
-            BatchHeader gap = batches.size() > 1 && batches.getLast().isGap()
-                    && batches.getLast().partitionLeaderEpoch() == batch.partitionLeaderEpoch()
-                    && batch.sizeInBytes() < BYTES_MAX ? batches.removeLast() : null;
+            BatchHeader gap =
+                    batches.size() > 1
+                                    && batches.getLast().isGap()
+                                    && batches.getLast().partitionLeaderEpoch()
+                                            == batch.partitionLeaderEpoch()
+                                    && batch.sizeInBytes() < BYTES_MAX
+                            ? batches.removeLast()
+                            : null;
             cut();
             if (gap != null) {
                 add(gap);
@@ -46,7 +52,8 @@ final class LinkRequests {
     }
 
     private void cut() {
-        requests.add(new AppendRequest(id, BatchHeader.joined(batches), Acks.ALL, Origin.LINK, rules));
+        requests.add(
+                new AppendRequest(id, BatchHeader.joined(batches), Acks.ALL, Origin.LINK, rules));
         batches.clear();
         bytes = 0;
     }

@@ -69,7 +69,12 @@ public final class LinkedLog {
         /// @param done completes when all is applied, or with the first refusal. MESSAGE_TOO_LARGE
         ///   (above `message.max.bytes.limit`) and POLICY_VIOLATION (the link has ended) will not
         ///   go away
-        record Sent(int bytes, int converted, CompletableFuture<Void> taken, CompletableFuture<Optional<AppendOutcome.Refused>> done) implements Step {}
+        record Sent(
+                int bytes,
+                int converted,
+                CompletableFuture<Void> taken,
+                CompletableFuture<Optional<AppendOutcome.Refused>> done)
+                implements Step {}
 
         /// Nothing of the answer was appended, and this object gives the same from now on.
         record Stopped(Reason reason, String message) implements Step {}
@@ -145,20 +150,38 @@ public final class LinkedLog {
             }
             int epoch = epochOf(batch);
             if (batch.baseOffset() > endOffset) {
-                skipTo(batch.baseOffset(), lastEpoch < 0 ? epoch : lastEpoch, batches.subList(i, batches.size()), source, requests);
+                skipTo(
+                        batch.baseOffset(),
+                        lastEpoch < 0 ? epoch : lastEpoch,
+                        batches.subList(i, batches.size()),
+                        source,
+                        requests);
             }
             if (epoch != batch.partitionLeaderEpoch()) {
                 batch.setPartitionLeaderEpoch(epoch);
             }
-            add(acceptsLostMarkers && transactions.endsWithEmptyMarker(batch) ? abortMarker(batch.producerId(), epoch) : batch, nowMs, requests);
+            add(
+                    acceptsLostMarkers && transactions.endsWithEmptyMarker(batch)
+                            ? abortMarker(batch.producerId(), epoch)
+                            : batch,
+                    nowMs,
+                    requests);
         }
         if (source.logStart() > endOffset && source.logStart() == source.highWatermark()) {
             skipTo(source.logStart(), Math.max(0, lastEpoch), List.of(), source, requests);
         } else if (!batches.isEmpty() && batches.getLast().endOffset() > endOffset) {
-            skipTo(batches.getLast().endOffset(), Math.max(0, lastEpoch), List.of(), source, requests);
+            skipTo(
+                    batches.getLast().endOffset(),
+                    Math.max(0, lastEpoch),
+                    List.of(),
+                    source,
+                    requests);
         }
         transactions.checkAtEnd(endOffset, source);
-        return submit(requests.finish(), fetched.converted(), isFirst ? Math.min(source.logStart(), endOffset) : 0);
+        return submit(
+                requests.finish(),
+                fetched.converted(),
+                isFirst ? Math.min(source.logStart(), endOffset) : 0);
     }
 
     /// Compaction may have joined offsets on both sides of the end into one empty batch.
@@ -169,22 +192,55 @@ public final class LinkedLog {
     private int epochOf(BatchHeader batch) throws Stop {
         int epoch = Math.max(0, batch.partitionLeaderEpoch());
         if (batch.baseOffset() < endOffset) {
-            throw new Stop(Reason.DIVERGED, "a batch of the source begins before the end of the copy: baseOffset=" + batch.baseOffset() + ", endOffset=" + batch.endOffset() + ", copyEnd=" + endOffset);
+            throw new Stop(
+                    Reason.DIVERGED,
+                    "a batch of the source begins before the end of the copy: baseOffset="
+                            + batch.baseOffset()
+                            + ", endOffset="
+                            + batch.endOffset()
+                            + ", copyEnd="
+                            + endOffset);
         } else if (SourceEpochs.isOfSource(epoch, lastEpoch)) {
-            throw new Stop(Reason.DIVERGED, "the copy ends with records that are not from the source, as after a promotion: copyEnd=" + endOffset + ", epoch=" + lastEpoch + ", sourceEpoch=" + epoch);
+            throw new Stop(
+                    Reason.DIVERGED,
+                    "the copy ends with records that are not from the source, as after a promotion: copyEnd="
+                            + endOffset
+                            + ", epoch="
+                            + lastEpoch
+                            + ", sourceEpoch="
+                            + epoch);
         } else if (!SourceEpochs.isOfSource(epoch, baseEpoch)) {
-            throw new Stop(Reason.EPOCH_TOO_HIGH, "the source's leader epoch is too near to those of this cluster; delete the topic here and link it again: offset=" + batch.baseOffset() + ", sourceEpoch=" + epoch + ", baseEpoch=" + baseEpoch);
+            throw new Stop(
+                    Reason.EPOCH_TOO_HIGH,
+                    "the source's leader epoch is too near to those of this cluster; delete the topic here and link it again: offset="
+                            + batch.baseOffset()
+                            + ", sourceEpoch="
+                            + epoch
+                            + ", baseEpoch="
+                            + baseEpoch);
         }
         return Math.max(epoch, lastEpoch);
     }
 
     /// @param following the batches of the answer after the gap
-    private void skipTo(long offset, int epoch, List<BatchHeader> following, Source source, LinkRequests requests) throws Stop {
+    private void skipTo(
+            long offset,
+            int epoch,
+            List<BatchHeader> following,
+            Source source,
+            LinkRequests requests)
+            throws Stop {
         if (offset - endOffset > GAP_OFFSETS_MAX) {
-            throw new Stop(Reason.DIVERGED, "the source leaves out more than 2^48 offsets: copyEnd=" + endOffset + ", next=" + offset);
+            throw new Stop(
+                    Reason.DIVERGED,
+                    "the source leaves out more than 2^48 offsets: copyEnd="
+                            + endOffset
+                            + ", next="
+                            + offset);
         }
         long nowMs = clock.millis();
-        for (long producerId : transactions.lostInGap(endOffset, following, source, nowMs)) {
+        for (long producerId :
+                transactions.lostInGap(endOffset, following, source, nowMs, acceptsLostMarkers)) {
             if (!acceptsLostMarkers || endOffset == offset) {
                 throw transactions.lost(producerId, offset);
             }
@@ -197,7 +253,11 @@ public final class LinkedLog {
     }
 
     private BatchHeader abortMarker(long producerId, int epoch) {
-        BatchHeader marker = BatchHeader.at(LinkEnd.abortMarker(producerId, transactions.producerEpoch(producerId), clock.millis()), 0);
+        BatchHeader marker =
+                BatchHeader.at(
+                        LinkEnd.abortMarker(
+                                producerId, transactions.producerEpoch(producerId), clock.millis()),
+                        0);
         marker.setBaseOffset(endOffset);
         marker.setPartitionLeaderEpoch(epoch);
         return marker;
@@ -214,16 +274,34 @@ public final class LinkedLog {
     private Step submit(List<AppendRequest> requests, int converted, long logStart) {
         List<AppendTicket> tickets = requests.isEmpty() ? List.of() : shard.append(requests);
         acceptsLostMarkers &= tickets.isEmpty();
-        CompletableFuture<Optional<AppendOutcome.Refused>> done = CompletableFuture.completedFuture(Optional.empty());
+        CompletableFuture<Optional<AppendOutcome.Refused>> done =
+                CompletableFuture.completedFuture(Optional.empty());
         for (AppendTicket ticket : tickets) {
-            done = done.thenCombine(ticket.done(), (first, outcome) -> first.isEmpty() && outcome instanceof AppendOutcome.Refused refused ? Optional.of(refused) : first);
+            done =
+                    done.thenCombine(
+                            ticket.done(),
+                            (first, outcome) ->
+                                    first.isEmpty()
+                                                    && outcome
+                                                            instanceof AppendOutcome.Refused refused
+                                            ? Optional.of(refused)
+                                            : first);
         }
         if (logStart > 0) {
             // Not sooner: a refusal may mean that the partition has older records.
-            done = done.thenCompose(refused -> refused.isPresent() ? CompletableFuture.completedFuture(refused) : shard.submit(new ShardCommand.MoveLogStart(id, logStart)).thenApply(_ -> refused));
+            done =
+                    done.thenCompose(refused ->
+                            refused.isPresent()
+                                    ? CompletableFuture.completedFuture(refused)
+                                    : shard.submit(new ShardCommand.MoveLogStart(id, logStart))
+                                            .thenApply(_ -> refused));
         }
         return new Step.Sent(
-            requests.stream().mapToInt(AppendRequest::sizeInBytes).sum(), converted,
-            CompletableFuture.allOf(tickets.stream().map(AppendTicket::assigned).toArray(CompletableFuture<?>[]::new)), done);
+                requests.stream().mapToInt(AppendRequest::sizeInBytes).sum(), converted,
+                CompletableFuture.allOf(
+                                tickets.stream()
+                                        .map(AppendTicket::assigned)
+                                        .toArray(CompletableFuture<?>[]::new)),
+                        done);
     }
 }

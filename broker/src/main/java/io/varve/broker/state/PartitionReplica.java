@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.state;
-import io.varve.manifest.state.SourceEpochs;
-import java.util.OptionalInt;
 
 import io.varve.broker.log.HotLease;
 import io.varve.broker.log.HotRange;
@@ -13,10 +11,12 @@ import io.varve.manifest.state.EpochStart;
 import io.varve.manifest.state.PartitionLedger;
 import io.varve.manifest.state.PartitionState;
 import io.varve.manifest.state.ProducerState;
+import io.varve.manifest.state.SourceEpochs;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -193,7 +193,9 @@ public final class PartitionReplica implements PartitionView {
 
     @Override
     public List<ProducerState> sourceTransactions() {
-        return read(PartitionLedger::openTransactions).stream().filter(ProducerState::isOfSource).toList();
+        return read(PartitionLedger::openTransactions).stream()
+                .filter(ProducerState::isOfSource)
+                .toList();
     }
 
     void close() {
@@ -227,7 +229,9 @@ public final class PartitionReplica implements PartitionView {
     @Override
     public boolean inTransaction(long producerId, short producerEpoch) {
         ProducerState producer = producer(producerId);
-        return producer != null && !producer.isOfSource() && producer.producerEpoch() == producerEpoch
+        return producer != null
+                && !producer.isOfSource()
+                && producer.producerEpoch() == producerEpoch
                 && producer.openTxnFirstOffset().isPresent();
     }
 
@@ -404,7 +408,9 @@ public final class PartitionReplica implements PartitionView {
     @Override
     public Collection<ProducerState> producers() {
         return read(PartitionLedger::producers).stream()
-            .filter(producer -> !producer.isOfSource() || producer.openTxnFirstOffset().isPresent()).toList();
+                .filter(producer ->
+                        !producer.isOfSource() || producer.openTxnFirstOffset().isPresent())
+                .toList();
     }
 
     @Override

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.state;
-import io.varve.manifest.batch.BatchHeader;
 
 import io.varve.broker.log.CommandSlice;
 import io.varve.broker.log.DataSlice;
@@ -10,6 +9,7 @@ import io.varve.broker.log.ShardLog;
 import io.varve.broker.log.Slice;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.ShardId;
+import io.varve.manifest.batch.BatchHeader;
 import io.varve.manifest.checkpoint.ShardCheckpoint;
 import io.varve.manifest.checkpoint.ShardCheckpoint.ClosedPartition;
 import io.varve.manifest.state.BatchFacts;

@@ -37,7 +37,10 @@ record AbandonedTransactions(
         TopicImage topic = metadata.image().topics().getTopic(partition.id().topicId());
         for (ProducerState producer : partition.producers()) {
             AbandonedProducer row = abandoned.get(producer.producerId());
-            if (topic == null || row == null || producer.openTxnFirstOffset().isEmpty()) {
+            if (topic == null
+                    || row == null
+                    || producer.isOfSource()
+                    || producer.openTxnFirstOffset().isEmpty()) {
                 continue;
             }
             // With the next epoch, so that the producer can add nothing here.

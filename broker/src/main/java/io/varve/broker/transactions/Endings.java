@@ -223,6 +223,8 @@ final class Endings {
     private void answered(Running each, TopicPartition partition, Errors error) {
         switch (error) {
             case NONE, UNSUPPORTED_FOR_MESSAGE_FORMAT -> each.left.remove(partition);
+            // The topic was deleted, and a read-only one has its name now.
+            case POLICY_VIOLATION -> each.left.remove(partition);
             case INVALID_PRODUCER_EPOCH -> {
                 // The partition has seen a later epoch: this transaction is over there.
                 LOG.info(

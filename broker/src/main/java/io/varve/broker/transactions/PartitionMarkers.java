@@ -3,6 +3,7 @@ package io.varve.broker.transactions;
 
 import io.varve.broker.metadata.ClusterMetadata;
 import io.varve.broker.metadata.PartitionPlacement;
+import io.varve.broker.metadata.ReadOnlyTopics;
 import io.varve.broker.metadata.TopicPolicies;
 import io.varve.broker.shard.Shard;
 import io.varve.broker.state.Leadership;
@@ -91,6 +92,8 @@ final class PartitionMarkers {
                 written.put(
                         partition,
                         CompletableFuture.completedFuture(Errors.NOT_LEADER_OR_FOLLOWER));
+            } else if (isReadOnly(shard, placement.get(), marker.producerId())) {
+                written.put(partition, CompletableFuture.completedFuture(ReadOnlyTopics.ERROR));
             } else {
                 appends.computeIfAbsent(shard, _ -> new LinkedHashMap<>())
                         .put(partition, append(marker, placement.get()));
@@ -104,6 +107,16 @@ final class PartitionMarkers {
             }
         });
         return written;
+    }
+
+    /// A transaction of this cluster in the partition shows that this broker has not heard of a
+    /// promotion yet. It needs its marker.
+    private boolean isReadOnly(Shard shard, PartitionPlacement placement, long producerId) {
+        return ReadOnlyTopics.has(metadata.image(), placement.topicName())
+                && shard.partition(placement.id()).stream()
+                        .flatMap(partition -> partition.producers().stream())
+                        .noneMatch(producer ->
+                                producer.producerId() == producerId && !producer.isOfSource());
     }
 
     private AppendRequest append(TxnMarkerEntry marker, PartitionPlacement placement) {

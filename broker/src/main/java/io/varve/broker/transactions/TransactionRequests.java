@@ -2,6 +2,7 @@
 package io.varve.broker.transactions;
 
 import io.varve.broker.metadata.ClusterMetadata;
+import io.varve.broker.metadata.ReadOnlyTopics;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -128,6 +129,8 @@ final class TransactionRequests {
                 error = Errors.TOPIC_AUTHORIZATION_FAILED;
             } else if (metadata.placement(partition.topic(), partition.partition()).isEmpty()) {
                 error = Errors.UNKNOWN_TOPIC_OR_PARTITION;
+            } else if (ReadOnlyTopics.has(metadata.image(), partition.topic())) {
+                error = ReadOnlyTopics.ERROR;
             }
             all &= error == Errors.OPERATION_NOT_ATTEMPTED;
             errors.put(partition, error);

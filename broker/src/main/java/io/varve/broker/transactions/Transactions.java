@@ -36,6 +36,9 @@ public final class Transactions implements AutoCloseable {
     /// tick.
     private static final Duration ABANDONED_INTERVAL = Duration.ofSeconds(4);
 
+    /// A forced promotion waits for it.
+    private static final Duration ENDED_LINKS_INTERVAL = Duration.ofSeconds(1);
+
     /// Under which brokers ask each other.
     private static final String METHOD = "transaction-request";
 
@@ -43,6 +46,7 @@ public final class Transactions implements AutoCloseable {
     private final TransactionCoordinator coordinator;
     private final TransactionRequests requests;
     private final AbandonedTransactions abandoned;
+    private final EndedLinks endedLinks;
     private final Enlistments enlistments;
     private final TransactionGate gate;
     private final TransactionSettings settings;
@@ -87,6 +91,7 @@ public final class Transactions implements AutoCloseable {
                         ports.clock());
         requests = new TransactionRequests(ports.metadata(), coordinator, markers);
         abandoned = new AbandonedTransactions(ports.metadata(), ports.shards(), markers);
+        endedLinks = new EndedLinks(ports.metadata(), ports.shards(), ports.clock());
         enlistments = new Enlistments(coordinator::partitionFor, brokers);
         gate = new TransactionGate(enlistments, settings.verify());
     }
@@ -122,6 +127,7 @@ public final class Transactions implements AutoCloseable {
                 List.of(
                         repeat(coordinator::sweep, settings.sweepInterval()),
                         repeat(abandoned::end, ABANDONED_INTERVAL),
+                        repeat(endedLinks::abortOpen, ENDED_LINKS_INTERVAL),
                         repeat(coordinator::expire, settings.expiryInterval()));
     }
 

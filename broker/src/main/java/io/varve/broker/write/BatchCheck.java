@@ -106,9 +106,17 @@ public final class BatchCheck {
         long end = first.baseOffset();
         for (Checked batch : good.checked()) {
             BatchHeader header = batch.header();
-            if (header.baseOffset() != end || header.partitionLeaderEpoch() < 0
+            if (header.baseOffset() != end
+                    || header.partitionLeaderEpoch() < 0
                     || header.partitionLeaderEpoch() != first.partitionLeaderEpoch()) {
-                return new Result.Bad(Errors.INVALID_RECORD, "batches of a link do not follow in one epoch: first=" + first + ", end=" + end + ", next=" + header);
+                return new Result.Bad(
+                        Errors.INVALID_RECORD,
+                        "batches of a link do not follow in one epoch: first="
+                                + first
+                                + ", end="
+                                + end
+                                + ", next="
+                                + header);
             }
             end = header.endOffset();
         }
@@ -196,7 +204,10 @@ public final class BatchCheck {
             if (header.isControl() && request.origin() != Origin.CLIENT) {
                 boolean isMarker = header.isMarker();
                 if (!isMarker && request.origin() != Origin.LINK) {
-                    return new Result.Bad(Errors.CORRUPT_MESSAGE, "control batch is no transaction marker: baseOffset=" + header.baseOffset());
+                    return new Result.Bad(
+                            Errors.CORRUPT_MESSAGE,
+                            "control batch is no transaction marker: baseOffset="
+                                    + header.baseOffset());
                 }
             }
         } catch (CorruptBatchException e) {

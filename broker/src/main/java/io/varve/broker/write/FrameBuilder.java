@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.write;
-import org.jspecify.annotations.Nullable;
-import io.varve.broker.state.PartitionReplica;
-import io.varve.manifest.state.SourceEpochs;
 
 import io.varve.broker.log.CommandSlice;
 import io.varve.broker.log.DataSlice;
 import io.varve.broker.log.FrameTable;
 import io.varve.broker.log.ShardCommand;
 import io.varve.broker.log.Slice;
+import io.varve.broker.state.PartitionReplica;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.batch.BatchHeader;
 import io.varve.manifest.state.BatchFacts;
 import io.varve.manifest.state.ProducerBatch;
 import io.varve.manifest.state.ProducerState;
+import io.varve.manifest.state.SourceEpochs;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -27,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
+import org.jspecify.annotations.Nullable;
 
 /// Makes one frame of what was waiting: assigns offsets, checks producers against the speculative
 /// state, copies each batch once into the frame's body, where base offset and leader epoch are set.
@@ -159,8 +159,12 @@ final class FrameBuilder {
         List<BatchFacts> facts = new ArrayList<>();
         for (Pending.Append append : appends) {
             boolean isCopied = append.request().origin() == Origin.LINK;
-            int next = isCopied ? append.batches().checked().getFirst().header().partitionLeaderEpoch() : ownEpoch;
-            if (next != epoch || body.position() - start + append.sizeInBytes() > SLICE_BYTES_TARGET) {
+            int next =
+                    isCopied
+                            ? append.batches().checked().getFirst().header().partitionLeaderEpoch()
+                            : ownEpoch;
+            if (next != epoch
+                    || body.position() - start + append.sizeInBytes() > SLICE_BYTES_TARGET) {
                 addSlice(id, epoch, start, facts);
                 epoch = next;
                 start = body.position();
@@ -176,14 +180,32 @@ final class FrameBuilder {
     }
 
     /// The batches of a link stay as they are, and their producers are not judged.
-    private void placeCopied(SpeculativePartition partition, int epoch, Pending.Append append, List<BatchFacts> facts) {
+    private void placeCopied(
+            SpeculativePartition partition,
+            int epoch,
+            Pending.Append append,
+            List<BatchFacts> facts) {
         PartitionReplica replica = partition.replica();
         List<BatchCheck.Checked> batches = append.batches().checked();
         long base = batches.getFirst().header().baseOffset();
         if (partition.refusesLink() || !SourceEpochs.isOfSource(epoch, replica.baseEpoch())) {
-            append.refuse(Errors.POLICY_VIOLATION, "partition takes no batches of a link any more: partition=" + replica.id() + ", sourceEpoch=" + epoch + ", baseEpoch=" + replica.baseEpoch());
+            append.refuse(
+                    Errors.POLICY_VIOLATION,
+                    "partition takes no batches of a link any more: partition="
+                            + replica.id()
+                            + ", sourceEpoch="
+                            + epoch
+                            + ", baseEpoch="
+                            + replica.baseEpoch());
         } else if (base != partition.end()) {
-            append.refuse(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, "batches of a link are not at the end: partition=" + replica.id() + ", baseOffset=" + base + ", end=" + partition.end());
+            append.refuse(
+                    Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
+                    "batches of a link are not at the end: partition="
+                            + replica.id()
+                            + ", baseOffset="
+                            + base
+                            + ", end="
+                            + partition.end());
         } else {
             body.put(append.batches().batches().duplicate());
             batches.forEach(batch -> facts.add(batch.header().facts()));
@@ -269,20 +291,36 @@ final class FrameBuilder {
         if (state == null) {
             state = partition.producer(fact.producerId());
         }
-        boolean isOpenAtSource = state != null && state.isOfSource() && state.openTxnFirstOffset().isPresent();
+        boolean isOpenAtSource =
+                state != null && state.isOfSource() && state.openTxnFirstOffset().isPresent();
         if (isOpenAtSource != (request.origin() == Origin.LINK_END)) {
             // Retriable: the leader aborts what the source left open.
-            return new ProducerRules.Verdict.Refused(Errors.NOT_LEADER_OR_FOLLOWER,
-                (isOpenAtSource ? "the source of a link left a transaction with this producer id open, retry" : "transaction has ended already") + ": producerId=" + fact.producerId());
+            return new ProducerRules.Verdict.Refused(
+                    Errors.NOT_LEADER_OR_FOLLOWER,
+                    (isOpenAtSource
+                                    ? "the source of a link left a transaction with this producer id open, retry"
+                                    : "transaction has ended already")
+                            + ": producerId="
+                            + fact.producerId());
         } else if (isOpenAtSource) {
             producers.put(fact.producerId(), ProducerState.forgotten(fact.producerId(), timeMs));
             return new ProducerRules.Verdict.Fits();
         }
-        return judge(partition, producers, request, fact, state == null || state.isOfSource() ? null : state);
+        return judge(
+                partition,
+                producers,
+                request,
+                fact,
+                state == null || state.isOfSource() ? null : state);
     }
 
     /// @param state of a producer of this cluster
-    private ProducerRules.Verdict judge(SpeculativePartition partition, Map<Long, ProducerState> producers, AppendRequest request, BatchFacts fact, @Nullable ProducerState state) {
+    private ProducerRules.Verdict judge(
+            SpeculativePartition partition,
+            Map<Long, ProducerState> producers,
+            AppendRequest request,
+            BatchFacts fact,
+            @Nullable ProducerState state) {
         ProducerRules.Verdict verdict =
                 ProducerRules.check(state, fact, request.origin(), request.transactionVersion());
         boolean afterLoss = state != null && skipsLostBatches(partition, state, fact, verdict);

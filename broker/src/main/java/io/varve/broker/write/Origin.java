@@ -8,8 +8,8 @@ public enum Origin {
     /// A coordinator or the controller inside this broker: markers and several batches are allowed;
     /// sequences are not checked.
     COORDINATOR,
-    /// A link: batches of one leader epoch and without a hole, which keep all their bytes. The first
-    /// must begin at the partition's end. Only their checksums are checked.
+    /// A link: batches of one leader epoch and without a hole, which keep all their bytes. The
+    /// first must begin at the partition's end. Only their checksums are checked.
     LINK,
     /// The end of a link: a marker for a transaction that its source left open.
     LINK_END

@@ -510,7 +510,8 @@ public final class ShardWriter implements Runnable {
     /// they do not wait for company.
     private static boolean isHurried(Pending pending) {
         return !(pending instanceof Pending.Append append
-                && (append.request().origin() == Origin.CLIENT || append.request().origin() == Origin.LINK));
+                && (append.request().origin() == Origin.CLIENT
+                        || append.request().origin() == Origin.LINK));
     }
 
     /// It left the queue.

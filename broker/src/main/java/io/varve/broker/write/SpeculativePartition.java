@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.write;
-import io.varve.manifest.state.SourceEpochs;
 
 import io.varve.broker.state.PartitionReplica;
 import io.varve.manifest.state.ProducerState;
+import io.varve.manifest.state.SourceEpochs;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +40,8 @@ final class SpeculativePartition {
     /// Whether the link may not append any more: it was ended, or this cluster has written here.
     boolean refusesLink() {
         int epoch = lastEpoch >= 0 ? lastEpoch : replica.latestEpoch().orElse(-1);
-        return replica.isLinkEnded() || (epoch >= 0 && !SourceEpochs.isOfSource(epoch, replica.baseEpoch()));
+        return replica.isLinkEnded()
+                || (epoch >= 0 && !SourceEpochs.isOfSource(epoch, replica.baseEpoch()));
     }
 
     /// Takes over what a request would make of the partition.

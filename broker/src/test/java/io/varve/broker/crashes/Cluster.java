@@ -106,6 +106,10 @@ final class Cluster implements AutoCloseable {
         requireNonNull(running.remove(id)).close();
     }
 
+    List<RunningBroker> brokers() {
+        return List.copyOf(running.values());
+    }
+
     String bootstrap() {
         return running.values().stream()
                 .map(each -> each.broker.kafka())

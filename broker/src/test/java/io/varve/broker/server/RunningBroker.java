@@ -6,10 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.broker.cluster.BrokerExit;
 import io.varve.broker.config.BrokerConfig;
 import io.varve.broker.config.ConfigSources;
+import io.varve.broker.metadata.Controller;
+import io.varve.broker.read.PartitionReader;
+import io.varve.broker.shard.Shard;
 import io.varve.objectstore.ObjectStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,6 +104,18 @@ public final class RunningBroker implements AutoCloseable {
         RunningBroker running = new RunningBroker(directory, settings, surroundings);
         assertThat(running.broker.awaitReady(Duration.ofMinutes(3))).isTrue();
         return running;
+    }
+
+    public Controller controller() {
+        return broker.parts().control().controller;
+    }
+
+    public Collection<Shard> dataShards() {
+        return broker.parts().storage().shards.dataShards().values();
+    }
+
+    public PartitionReader reader() {
+        return broker.parts().storage().reader;
     }
 
     Map<String, Object> client() {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.manifest.batch;
-import java.util.List;
 
 import io.varve.manifest.codec.Crc32c;
 import io.varve.manifest.state.BatchFacts;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.apache.kafka.common.record.TimestampType;
 
 /// A view of one record batch (magic 2) inside a buffer: reads and writes header fields in place,
@@ -299,8 +299,20 @@ public final class BatchHeader {
         if (!isControl()) {
             return facts(BatchFacts.Kind.DATA, -1);
         }
-        return Batches.markerOf(this).map(marker -> facts(marker.kind(), marker.coordinatorEpoch()))
-            .orElseGet(() -> new BatchFacts(baseOffset(), lastOffsetDelta() + 1, sizeInBytes, maxTimestampMs(), -1, (short) -1, -1, false, BatchFacts.Kind.DATA, -1));
+        return Batches.markerOf(this)
+                .map(marker -> facts(marker.kind(), marker.coordinatorEpoch()))
+                .orElseGet(() ->
+                        new BatchFacts(
+                                baseOffset(),
+                                lastOffsetDelta() + 1,
+                                sizeInBytes,
+                                maxTimestampMs(),
+                                -1,
+                                (short) -1,
+                                -1,
+                                false,
+                                BatchFacts.Kind.DATA,
+                                -1));
     }
 
     private BatchFacts facts(BatchFacts.Kind kind, int coordinatorEpoch) {

@@ -217,14 +217,16 @@ public final class Batches {
         return empty(baseOffset, endOffset, leaderEpoch, BatchHeader.GAP_SEQUENCE);
     }
 
-    private static ByteBuffer empty(long baseOffset, long endOffset, int leaderEpoch, int sequence) {
+    private static ByteBuffer empty(
+            long baseOffset, long endOffset, int leaderEpoch, int sequence) {
         ByteBuffer batch = ByteBuffer.allocate(BatchHeader.HEADER_BYTES);
         DefaultRecordBatch.writeEmptyHeader(
                 batch,
                 BatchHeader.MAGIC,
                 RecordBatch.NO_PRODUCER_ID,
                 RecordBatch.NO_PRODUCER_EPOCH,
-                sequence, baseOffset,
+                sequence,
+                baseOffset,
                 endOffset - 1,
                 leaderEpoch,
                 TimestampType.CREATE_TIME,

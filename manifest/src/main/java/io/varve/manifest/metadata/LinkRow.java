@@ -19,7 +19,8 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 ///
 /// @param paused nothing is read from the source
 /// @param promoted the whole link is promoted, or about to be: it takes no further topics
-public record LinkRow(String name, Source source, Options options, boolean paused, boolean promoted) {
+public record LinkRow(
+        String name, Source source, Options options, boolean paused, boolean promoted) {
     private static final ConfigRows ROWS = new ConfigRows("links");
 
     /// A value of the metadata has at most 32,767 bytes; a trust store can be larger.
@@ -30,7 +31,11 @@ public record LinkRow(String name, Source source, Options options, boolean pause
     /// @param bootstrap `HOST:PORT`, separated by commas
     /// @param clusterId what the source said when the link was created
     /// @param settings of Kafka's clients, those that are no secret
-    public record Source(String bootstrap, String clusterId, Map<String, String> settings, Optional<Sealed> secrets) {
+    public record Source(
+            String bootstrap,
+            String clusterId,
+            Map<String, String> settings,
+            Optional<Sealed> secrets) {
         public Source {
             settings = Map.copyOf(settings);
         }
@@ -51,7 +56,12 @@ public record LinkRow(String name, Source source, Options options, boolean pause
     /// @param topics regular expressions for whole names; none: all topics
     /// @param groups the same for groups
     /// @param overrides topic settings that count instead of the source's
-    public record Options(List<String> topics, List<String> groups, boolean acls, boolean followDeletes, Map<String, String> overrides) {
+    public record Options(
+            List<String> topics,
+            List<String> groups,
+            boolean acls,
+            boolean followDeletes,
+            Map<String, String> overrides) {
         public Options {
             topics = List.copyOf(topics);
             groups = List.copyOf(groups);
@@ -73,7 +83,9 @@ public record LinkRow(String name, Source source, Options options, boolean pause
 
     public static Optional<LinkRow> of(ConfigurationsImage configs, String name) {
         List<String> parts = parts(configs, name);
-        return parts.isEmpty() ? Optional.empty() : Optional.of(fromJson(name, String.join("", parts)));
+        return parts.isEmpty()
+                ? Optional.empty()
+                : Optional.of(fromJson(name, String.join("", parts)));
     }
 
     /// By name.
@@ -92,7 +104,9 @@ public record LinkRow(String name, Source source, Options options, boolean pause
     private static List<String> parts(ConfigurationsImage configs, String name) {
         Map<String, String> rows = ROWS.in(configs);
         List<String> parts = new ArrayList<>();
-        for (String part = rows.get(name + "/0"); part != null; part = rows.get(name + "/" + parts.size())) {
+        for (String part = rows.get(name + "/0");
+                part != null;
+                part = rows.get(name + "/" + parts.size())) {
             parts.add(part);
         }
         return parts;
@@ -103,7 +117,10 @@ public record LinkRow(String name, Source source, Options options, boolean pause
         int[] text = toJson().codePoints().toArray();
         List<ApiMessageAndVersion> records = new ArrayList<>();
         for (int at = 0; at < text.length; at += PART_CHARS) {
-            records.add(ROWS.record(name + "/" + records.size(), new String(text, at, Math.min(PART_CHARS, text.length - at))));
+            records.add(
+                    ROWS.record(
+                            name + "/" + records.size(),
+                            new String(text, at, Math.min(PART_CHARS, text.length - at))));
         }
         List<ApiMessageAndVersion> before = forgotten(configs, name);
         records.addAll(before.subList(Math.min(records.size(), before.size()), before.size()));
@@ -112,16 +129,26 @@ public record LinkRow(String name, Source source, Options options, boolean pause
 
     /// The records that make the metadata forget a link.
     public static List<ApiMessageAndVersion> forgotten(ConfigurationsImage configs, String name) {
-        return IntStream.range(0, parts(configs, name).size()).mapToObj(part -> ROWS.record(name + "/" + part, null)).toList();
+        return IntStream.range(0, parts(configs, name).size())
+                .mapToObj(part -> ROWS.record(name + "/" + part, null))
+                .toList();
     }
 
     public String toJson() {
-        ObjectNode row = JsonDocument.node().put("bootstrap", source.bootstrap()).put("clusterId", source.clusterId());
+        ObjectNode row =
+                JsonDocument.node()
+                        .put("bootstrap", source.bootstrap())
+                        .put("clusterId", source.clusterId());
         new TreeMap<>(source.settings()).forEach(row.putObject("settings")::put);
-        source.secrets().ifPresent(sealed -> {
-            ObjectNode secrets = row.putObject("secrets").put("keyId", sealed.keyId()).put("text", sealed.text());
-            new TreeMap<>(sealed.wrappedKeys()).forEach(secrets.putObject("wrappedKeys")::put);
-        });
+        source.secrets()
+                .ifPresent(sealed -> {
+                    ObjectNode secrets =
+                            row.putObject("secrets")
+                                    .put("keyId", sealed.keyId())
+                                    .put("text", sealed.text());
+                    new TreeMap<>(sealed.wrappedKeys())
+                            .forEach(secrets.putObject("wrappedKeys")::put);
+                });
         ArrayNode topics = row.putArray("topics");
         options.topics().forEach(pattern -> topics.addObject().put("pattern", pattern));
         ArrayNode groups = row.putArray("groups");
@@ -134,15 +161,27 @@ public record LinkRow(String name, Source source, Options options, boolean pause
     /// @throws io.varve.manifest.CorruptObjectException the text is no such row
     public static LinkRow fromJson(String name, String json) {
         JsonFields in = JsonDocument.parse(json, "link " + name);
-        return in.finish(() -> new LinkRow(
-                name,
-                new Source(in.text("bootstrap"), in.text("clusterId"), in.texts("settings"),
-                        in.optionalInner("secrets", sealed -> new Sealed(sealed.text("keyId"), sealed.text("text"), sealed.texts("wrappedKeys")))),
-                new Options(
-                        in.list("topics", each -> each.text("pattern")),
-                        in.list("groups", each -> each.text("pattern")),
-                        in.flag("acls"), in.flag("followDeletes"), in.texts("overrides")),
-                in.flag("paused"),
-                in.flag("promoted")));
+        return in.finish(() ->
+                new LinkRow(
+                        name,
+                        new Source(
+                                in.text("bootstrap"),
+                                in.text("clusterId"),
+                                in.texts("settings"),
+                                in.optionalInner(
+                                        "secrets",
+                                        sealed ->
+                                                new Sealed(
+                                                        sealed.text("keyId"),
+                                                        sealed.text("text"),
+                                                        sealed.texts("wrappedKeys")))),
+                        new Options(
+                                in.list("topics", each -> each.text("pattern")),
+                                in.list("groups", each -> each.text("pattern")),
+                                in.flag("acls"),
+                                in.flag("followDeletes"),
+                                in.texts("overrides")),
+                        in.flag("paused"),
+                        in.flag("promoted")));
     }
 }

@@ -26,7 +26,13 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 /// @param sourceId the topic's id at the source; zero where the source has no topic ids
 /// @param reason why it is stopped; empty otherwise
 /// @param settings as the link last wrote them; a setting that differs now was changed here
-public record LinkedTopic(String link, String sourceTopic, Uuid sourceId, State state, String reason, Map<String, String> settings) {
+public record LinkedTopic(
+        String link,
+        String sourceTopic,
+        Uuid sourceId,
+        State state,
+        String reason,
+        Map<String, String> settings) {
     private static final ConfigRows ROWS = new ConfigRows("linked-topics");
 
     /// The topic is read-only in each state.
@@ -64,7 +70,8 @@ public record LinkedTopic(String link, String sourceTopic, Uuid sourceId, State 
 
     /// @param topicId in this cluster
     public static Optional<LinkedTopic> of(ConfigurationsImage configs, Uuid topicId) {
-        return Optional.ofNullable(ROWS.in(configs).get(topicId.toString())).map(LinkedTopic::fromJson);
+        return Optional.ofNullable(ROWS.in(configs).get(topicId.toString()))
+                .map(LinkedTopic::fromJson);
     }
 
     /// Of all links, by the topic's id in this cluster.
@@ -87,16 +94,19 @@ public record LinkedTopic(String link, String sourceTopic, Uuid sourceId, State 
 
     /// The records that make the metadata forget that a topic is linked; none if it is not.
     public static List<ApiMessageAndVersion> forgotten(ConfigurationsImage configs, Uuid topicId) {
-        return isLinked(configs, topicId) ? List.of(ROWS.record(topicId.toString(), null)) : List.of();
+        return isLinked(configs, topicId)
+                ? List.of(ROWS.record(topicId.toString(), null))
+                : List.of();
     }
 
     public String toJson() {
-        ObjectNode row = JsonDocument.node()
-                .put("link", link)
-                .put("sourceTopic", sourceTopic)
-                .put("sourceId", sourceId.toString())
-                .put("state", state.name())
-                .put("reason", reason);
+        ObjectNode row =
+                JsonDocument.node()
+                        .put("link", link)
+                        .put("sourceTopic", sourceTopic)
+                        .put("sourceId", sourceId.toString())
+                        .put("state", state.name())
+                        .put("reason", reason);
         new TreeMap<>(settings).forEach(row.putObject("settings")::put);
         return JsonDocument.compact(row);
     }
@@ -104,7 +114,13 @@ public record LinkedTopic(String link, String sourceTopic, Uuid sourceId, State 
     /// @throws io.varve.manifest.CorruptObjectException the text is no such row
     public static LinkedTopic fromJson(String json) {
         JsonFields in = JsonDocument.parse(json, "linked topic");
-        return in.finish(() -> new LinkedTopic(in.text("link"), in.text("sourceTopic"), Uuid.fromString(in.text("sourceId")),
-                State.valueOf(in.text("state")), in.text("reason"), in.texts("settings")));
+        return in.finish(() ->
+                new LinkedTopic(
+                        in.text("link"),
+                        in.text("sourceTopic"),
+                        Uuid.fromString(in.text("sourceId")),
+                        State.valueOf(in.text("state")),
+                        in.text("reason"),
+                        in.texts("settings")));
     }
 }

@@ -17,8 +17,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Index and trailer of a pack as bytes, version 1 (docs/formats/pack-v1.md), and version 2 for a
-/// journal or roll-up that names direct segments (pack-v2.md).
+/// Index and trailer of a pack as bytes, version 1 (docs/formats/pack-v1.md), version 2 for a
+/// journal or roll-up that names direct segments (pack-v2.md), and version 3 for a pack with a
+/// control batch that is no marker (pack-v3.md).
 ///
 /// ```
 /// "VRVPACK1" | sections | index | trailer: index position 8 | index length 4 | index CRC 4 | version 2 | flags 2 | trailer CRC 4 | "VRVPACK1"
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class PackCodec {
     static final int VERSION = 1;
     static final int VERSION_WITH_DIRECT = 2;
+    static final int VERSION_WITH_OTHER_CONTROL = 3;
     static final int TRAILER_BYTES = 32;
     private static final byte[] MAGIC = "VRVPACK1".getBytes(StandardCharsets.US_ASCII);
     static final int MAGIC_BYTES = 8;
@@ -39,6 +41,7 @@ final class PackCodec {
     private static final int SPARSE_POINT_BYTES = 24;
 
     private static final int DIRECT_FLAG = 1;
+    private static final int OTHER_CONTROL_FLAG = 2;
 
     private static final int OPENED = 1;
     private static final int TOPIC_CHANGED = 2;
@@ -52,6 +55,9 @@ final class PackCodec {
     record Trailer(long indexPosition, int indexLength, int indexCrc, int version) {}
 
     private static int versionOf(List<PackSection> sections) {
+        if (sections.stream().anyMatch(PackSection::hasOtherControl)) {
+            return VERSION_WITH_OTHER_CONTROL;
+        }
         return sections.stream().anyMatch(PackSection::isDirect) ? VERSION_WITH_DIRECT : VERSION;
     }
 
@@ -83,7 +89,9 @@ final class PackCodec {
 
     private static void writeSection(ByteWriter out, PackSection section) {
         DirectSegment direct = section.direct();
-        out.i16(direct == null ? 0 : DIRECT_FLAG);
+        out.i16(
+                (direct == null ? 0 : DIRECT_FLAG)
+                        | (section.hasOtherControl() ? OTHER_CONTROL_FLAG : 0));
         StateCodec.writePartition(out, section.partition());
         out.text(section.topicName())
                 .i64(section.baseOffset())
@@ -167,8 +175,8 @@ final class PackCodec {
         if (in.i32() != Crc32c.of(trailer.slice(0, TRAILER_CRC_AT))) {
             throw in.corrupt("pack trailer crc mismatch: bytes=" + objectBytes);
         }
-        if (version > VERSION_WITH_DIRECT) {
-            throw new VersionTooNewException(object, version, VERSION_WITH_DIRECT);
+        if (version > VERSION_WITH_OTHER_CONTROL) {
+            throw new VersionTooNewException(object, version, VERSION_WITH_OTHER_CONTROL);
         }
         if (version < VERSION || flags != 0) {
             throw in.corrupt("bad pack version: version=" + version + ", flags=" + flags);
@@ -201,7 +209,8 @@ final class PackCodec {
             List<PackSection> sections = in.list(SECTION_BYTES_MIN, () -> readSection(in, slim));
             in.end();
             if (trailer.version() != versionOf(sections)
-                    || (trailer.version() != VERSION && facts.kind() == PackKind.SEGMENT)) {
+                    || (facts.kind() == PackKind.SEGMENT
+                            && sections.stream().anyMatch(PackSection::isDirect))) {
                 throw in.corrupt(
                         "pack version does not fit its sections: version="
                                 + trailer.version()
@@ -271,7 +280,7 @@ final class PackCodec {
 
     private static PackSection readSection(ByteReader in, @Nullable SlimSections slim) {
         int flags = in.i16();
-        if (flags != 0 && flags != DIRECT_FLAG) {
+        if ((flags & ~(DIRECT_FLAG | OTHER_CONTROL_FLAG)) != 0) {
             throw in.corrupt("unknown section flags: flags=" + flags);
         }
         PartitionId partition = StateCodec.readPartition(in);
@@ -297,9 +306,10 @@ final class PackCodec {
                 in.list(SPARSE_POINT_BYTES, () -> new SparsePoint(in.i64(), in.i64(), in.i64())),
                 in.i32(),
                 in.list(Integer.BYTES, in::i32),
-                flags == DIRECT_FLAG
+                (flags & DIRECT_FLAG) != 0
                         ? new DirectSegment(in.i32(), in.i64(), in.i64(), in.i32())
-                        : null);
+                        : null,
+                (flags & OTHER_CONTROL_FLAG) != 0);
     }
 
     private static List<ProducerState> withoutProducers(ByteReader in) {

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// @param chunkBytes size of the chunks that carry a checksum (the last one is shorter)
 /// @param chunkCrcs CRC32C of each chunk of the section
 /// @param direct the object that holds the bytes; null when they are in the pack itself
+/// @param hasOtherControl whether it has a control batch that is no transaction marker
 public record PackSection(
         PartitionId partition,
         String topicName,
@@ -42,7 +43,8 @@ public record PackSection(
         List<SparsePoint> sparseIndex,
         int chunkBytes,
         List<Integer> chunkCrcs,
-        @Nullable DirectSegment direct) {
+        @Nullable DirectSegment direct,
+        boolean hasOtherControl) {
 
     /// Where to start reading: a batch border.
     ///
@@ -91,7 +93,7 @@ public record PackSection(
         checkSparseIndex(partition, sparseIndex, endOffset, length);
     }
 
-    /// A section whose bytes are in the pack itself.
+    /// A section whose bytes are in the pack itself, and whose control batches are markers.
     public PackSection(
             PartitionId partition,
             String topicName,
@@ -128,7 +130,8 @@ public record PackSection(
                 sparseIndex,
                 chunkBytes,
                 chunkCrcs,
-                null);
+                null,
+                false);
     }
 
     private static long chunksOf(long length, int chunkBytes) {
@@ -228,7 +231,8 @@ public record PackSection(
                 sparseIndex,
                 chunkBytes,
                 chunkCrcs,
-                holder);
+                holder,
+                hasOtherControl);
     }
 
     public boolean hasRecords() {

@@ -65,6 +65,7 @@ public final class SectionBuilder {
     private long recordCount;
     private long firstTimestampMs = NO_TIMESTAMP;
     private long maxTimestampMs = NO_TIMESTAMP;
+    private boolean hasOtherControl;
     private boolean sealed;
 
     SectionBuilder(
@@ -233,6 +234,7 @@ public final class SectionBuilder {
         BatchFacts batchFacts = batch.facts();
         addSparsePoint(batch);
         ledger.append(batchFacts, batch.partitionLeaderEpoch(), frameTimeMs);
+        hasOtherControl |= batch.isControl() && batchFacts.kind() == BatchFacts.Kind.DATA;
         if (batchFacts.hasProducer()) {
             producerIds.add(batchFacts.producerId());
             producerBatchCount++;
@@ -325,7 +327,9 @@ public final class SectionBuilder {
                 facts,
                 sparseIndex,
                 chunkBytes,
-                chunkCrcs);
+                chunkCrcs,
+                null,
+                hasOtherControl);
     }
 
     private List<AbortedTxn> aborted() {

@@ -63,6 +63,7 @@ public final class SlimSections {
                 section.sparseIndex(),
                 section.chunkBytes(),
                 section.chunkCrcs(),
-                section.direct());
+                section.direct(),
+                section.hasOtherControl());
     }
 }

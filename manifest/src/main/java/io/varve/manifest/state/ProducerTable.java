@@ -47,8 +47,13 @@ final class ProducerTable {
         if (open.isEmpty() && batch.transactional()) {
             open = OptionalLong.of(batch.baseOffset());
         }
-        int coordinatorEpoch = old == null || old.isOfSource() ? NO_COORDINATOR_EPOCH : old.coordinatorEpoch();
-        replace( new ProducerState( batch.producerId(), batch.producerEpoch(), ofSource ? ProducerState.OF_SOURCE : coordinatorEpoch,
+        int coordinatorEpoch =
+                old == null || old.isOfSource() ? NO_COORDINATOR_EPOCH : old.coordinatorEpoch();
+        replace(
+                new ProducerState(
+                        batch.producerId(),
+                        batch.producerEpoch(),
+                        ofSource ? ProducerState.OF_SOURCE : coordinatorEpoch,
                         frameTimeMs,
                         open,
                         withLast(window, added)));
@@ -71,13 +76,18 @@ final class ProducerTable {
                 old != null && old.producerEpoch() == marker.producerEpoch()
                         ? old.batches()
                         : List.of();
-        boolean endsSources = old != null && old.isOfSource() && old.openTxnFirstOffset().isPresent();
-        replace(ofSource || endsSources ? ProducerState.forgotten(marker.producerId(), frameTimeMs) : new ProducerState( marker.producerId(),
-                        marker.producerEpoch(),
-                        marker.coordinatorEpoch(),
-                        frameTimeMs,
-                        OptionalLong.empty(),
-                        window));
+        boolean endsSources =
+                old != null && old.isOfSource() && old.openTxnFirstOffset().isPresent();
+        replace(
+                ofSource || endsSources
+                        ? ProducerState.forgotten(marker.producerId(), frameTimeMs)
+                        : new ProducerState(
+                                marker.producerId(),
+                                marker.producerEpoch(),
+                                marker.coordinatorEpoch(),
+                                frameTimeMs,
+                                OptionalLong.empty(),
+                                window));
         return old == null || old.openTxnFirstOffset().isEmpty()
                 ? Optional.empty()
                 : Optional.of(old.openTxnFirstOffset().getAsLong());

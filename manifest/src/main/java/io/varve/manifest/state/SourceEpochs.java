@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.manifest.state;
 
-
 /// Tells the leader epochs that a link copies from those of this cluster. A linked partition opens
 /// with a base epoch at least 2^24 above its source's epoch; the source may use half of that room.
 ///

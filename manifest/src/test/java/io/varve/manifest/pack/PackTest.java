@@ -120,13 +120,13 @@ final class PackTest {
         store.put("p", small().body(), PutMode.IF_ABSENT);
         byte[] whole = WholeObjects.read(store, "p");
         ByteBuffer trailer = ByteBuffer.wrap(whole, whole.length - 32, 32).slice();
-        trailer.putShort(16, (short) 3);
+        trailer.putShort(16, (short) 4);
         trailer.putInt(20, Crc32c.of(trailer.slice(0, 20)));
         store.put("p", ObjectBody.of(whole), PutMode.OVERWRITE);
 
         assertThatThrownBy(() -> PackReader.open(store, "p"))
                 .isInstanceOf(VersionTooNewException.class)
-                .hasMessageContaining("version=3");
+                .hasMessageContaining("version=4");
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.varve.manifest.PartitionId;
 import io.varve.manifest.partition.Gap;
 import io.varve.manifest.partition.PartitionManifest;
 import io.varve.manifest.state.PartitionState;
+import io.varve.manifest.state.ProducerState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -171,6 +172,17 @@ public record PartitionPlan(
     /// The restored end, exclusive.
     public long endOffset() {
         return state.highWatermark();
+    }
+
+    /// The restored end, or the first transaction that the source of a link has open before it. The
+    /// last stable offset may stay there after a restore.
+    public long sourceStableEnd() {
+        return Math.max(
+                logStart(),
+                state.producers().stream()
+                        .filter(ProducerState::isOfSource)
+                        .flatMapToLong(producer -> producer.openTxnFirstOffset().stream())
+                        .reduce(endOffset(), Math::min));
     }
 
     /// Leader epochs of the new generation are above this.

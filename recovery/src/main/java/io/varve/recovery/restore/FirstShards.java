@@ -116,7 +116,9 @@ final class FirstShards {
             ShardSnapshot old, List<PartitionPlan> partitions, List<byte[]> metadata) {
         List<RestoredOpening> openings =
                 partitions.stream()
-                        .map(plan -> RestoredOpening.of(plan, offsetGap, decisions))
+                        .map(plan ->
+                                RestoredOpening.of(
+                                        plan, offsetGap, decisions, snapshot.isLinked(plan)))
                         .toList();
         ShardCheckpoint first =
                 new ShardCheckpoint(

@@ -237,7 +237,8 @@ public final class LostShard {
 
     private Stream<OpenTransaction> open(PartitionPlan plan) {
         return plan.state().producers().stream()
-                .filter(producer -> producer.openTxnFirstOffset().isPresent())
+                .filter(producer ->
+                        producer.openTxnFirstOffset().isPresent() && !producer.isOfSource())
                 .map(producer ->
                         new OpenTransaction(
                                 plan.topicName(),
@@ -269,7 +270,9 @@ public final class LostShard {
         ShardId next = new ShardId(shard.generation(), shard.shard(), incarnation);
         List<RestoredOpening> openings =
                 partitions.stream()
-                        .map(plan -> RestoredOpening.of(plan, 0, coordinated.decisions()))
+                        .map(plan ->
+                                RestoredOpening.of(
+                                        plan, 0, coordinated.decisions(), snapshot.isLinked(plan)))
                         .toList();
         EndMarkers.Written markers =
                 EndMarkers.put(store, clusterId, next, openings, old.lastFrameTimeMs());

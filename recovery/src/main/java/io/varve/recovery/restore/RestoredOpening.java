@@ -46,23 +46,39 @@ public record RestoredOpening(
 
     /// @param offsetGap wanted; internal and deleted topics get none
     /// @param decisions transactions that were to be committed are; all others are aborted
-    static RestoredOpening of(PartitionPlan plan, long offsetGap, TransactionDecisions decisions) {
-        return ending(plan, offsetGap, producer -> decisions.isCommitted(plan, producer));
+    /// @param isLinked its link goes on from the restored end: no offset stays unused, and the
+    ///   source's transactions stay open
+    static RestoredOpening of(
+            PartitionPlan plan, long offsetGap, TransactionDecisions decisions, boolean isLinked) {
+        return ending(
+                plan,
+                isLinked ? 0 : offsetGap,
+                producer -> !isLinked || !producer.isOfSource(),
+                producer -> decisions.isCommitted(plan, producer));
     }
 
     /// @param commits whether a producer's open transaction is committed
     public static RestoredOpening ending(
             PartitionPlan plan, long offsetGap, Predicate<ProducerState> commits) {
+        return ending(plan, offsetGap, _ -> true, commits);
+    }
+
+    private static RestoredOpening ending(
+            PartitionPlan plan,
+            long offsetGap,
+            Predicate<ProducerState> ends,
+            Predicate<ProducerState> commits) {
         PartitionState state = plan.state();
         if (plan.origin() == Origin.METADATA || plan.origin() == Origin.DELETED) {
             return new RestoredOpening(state, state, List.of(), 0, plan.lost());
         }
         PartitionLedger ledger = PartitionLedger.from(state);
         List<ByteBuffer> markers = new ArrayList<>();
-        for (ProducerState producer : ledger.openTransactions()) {
+        for (ProducerState producer : ledger.openTransactions().stream().filter(ends).toList()) {
             markers.add(
                     marker(
                             ledger,
+                            ledger.highWatermark() + markers.size(),
                             producer,
                             commits.test(producer)
                                     ? ControlRecordType.COMMIT
@@ -70,7 +86,7 @@ public record RestoredOpening(
         }
         if (!markers.isEmpty()) {
             try (PackWriter scratch = PackWriter.inMemory()) {
-                var _ = append(scratch, ledger, state, markers);
+                var _ = append(scratch, ledger, markers);
             } catch (IOException e) {
                 throw new UncheckedIOException(e); // nothing here does I/O
             }
@@ -98,31 +114,24 @@ public record RestoredOpening(
     /// offsets: who reads up to the end would else wait there for the next record.
     void writeEnd(PackWriter writer, long timeMs) throws IOException {
         if (isExtended()) {
-            SectionBuilder section =
-                    append(writer, PartitionLedger.from(restored), restored, markers);
+            SectionBuilder section = append(writer, PartitionLedger.from(restored), markers);
             Placeholders.fill(section, markersEnd() + offsetGap, restored.baseEpoch(), timeMs);
         }
     }
 
     private static SectionBuilder append(
-            PackWriter writer,
-            PartitionLedger ledger,
-            PartitionState state,
-            List<ByteBuffer> markers)
+            PackWriter writer, PartitionLedger ledger, List<ByteBuffer> markers)
             throws IOException {
         SectionBuilder section = writer.section(ledger);
-        List<ProducerState> open = PartitionLedger.from(state).openTransactions();
-        for (int i = 0; i < markers.size(); i++) {
-            section.append(markers.get(i).duplicate(), open.get(i).lastTimestampMs());
+        for (ByteBuffer marker : markers) {
+            // Its timestamp is the producer's last one.
+            section.append(marker.duplicate());
         }
         return section;
     }
 
     private static ByteBuffer marker(
-            PartitionLedger ledger, ProducerState producer, ControlRecordType type) {
-        long at =
-                ledger.highWatermark()
-                        + ledger.openTransactions().indexOf(producer); // one offset each
+            PartitionLedger ledger, long at, ProducerState producer, ControlRecordType type) {
         return MemoryRecords.withEndTransactionMarker(
                         at,
                         producer.lastTimestampMs(),

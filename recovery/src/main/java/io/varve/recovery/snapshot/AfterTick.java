@@ -43,6 +43,7 @@ final class AfterTick {
                 && producers.stream()
                         .allMatch(producer ->
                                 producer.coordinatorEpoch() < 0
+                                        && !producer.isOfSource()
                                         && producer.openTxnFirstOffset().isEmpty());
     }
 

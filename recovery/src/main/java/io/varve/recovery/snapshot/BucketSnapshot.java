@@ -6,6 +6,7 @@ import io.varve.manifest.PartitionId;
 import io.varve.manifest.checkpoint.ShardCheckpoint.ClosedPartition;
 import io.varve.manifest.generation.Cut;
 import io.varve.manifest.key.BucketKeys;
+import io.varve.manifest.metadata.LinkedTopic;
 import io.varve.manifest.metadata.Tick;
 import io.varve.objectstore.BackgroundRead;
 import io.varve.objectstore.ObjectStore;
@@ -239,6 +240,11 @@ public final class BucketSnapshot {
         return assembly.deleted();
     }
 
+    /// Whether a link copies the partition's topic.
+    public boolean isLinked(PartitionPlan partition) {
+        return LinkedTopic.isLinked(metadata().configs(), partition.id().topicId());
+    }
+
     /// The number of the shard that has a partition.
     public int shardOf(PartitionId id) {
         return assembly.shardOf(id);
@@ -264,6 +270,13 @@ public final class BucketSnapshot {
                         lineage().sourceCut().map(Cut::partitions).orElse(List.of()).stream()
                                 .mapToLong(Cut.PartitionCut::firstEpoch),
                         history.shards().stream().mapToLong(ShardHistory::epochMax),
+                        // A linked partition needs its high base epoch, also if no shard has it
+                        // yet.
+                        metadata().topics().topicsById().values().stream()
+                                .filter(topic ->
+                                        LinkedTopic.isLinked(metadata().configs(), topic.id()))
+                                .flatMap(topic -> topic.partitions().values().stream())
+                                .mapToLong(partition -> partition.leaderEpoch),
                         assembly.all().stream().mapToLong(PartitionPlan::epochMax))
                 .flatMapToLong(epochs -> epochs)
                 .reduce(0, Math::max);

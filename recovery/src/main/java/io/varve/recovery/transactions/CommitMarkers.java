@@ -4,11 +4,14 @@ package io.varve.recovery.transactions;
 import io.varve.manifest.batch.BatchHeader;
 import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.state.BatchFacts;
+import io.varve.manifest.state.EpochStart;
+import io.varve.manifest.state.SourceEpochs;
 import io.varve.recovery.content.PartitionContent;
 import io.varve.recovery.content.PartitionPlan;
 import io.varve.recovery.transactions.CoordinatorEntry.Producer;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,6 +23,7 @@ import java.util.function.Predicate;
 public final class CommitMarkers implements PartitionContent.BatchSink {
     private final Predicate<Producer> wanted;
     private final boolean internal;
+    private final int lastEpoch;
     private final Map<Producer, Count> counts = new HashMap<>();
     private final Map<Long, Producer> open = new HashMap<>();
 
@@ -58,17 +62,23 @@ public final class CommitMarkers implements PartitionContent.BatchSink {
 
     public CommitMarkers(PartitionPlan plan, Predicate<Producer> wanted) {
         this.wanted = wanted;
+        List<EpochStart> epochs = plan.state().epochs();
+        this.lastEpoch = epochs.isEmpty() ? 0 : epochs.getLast().epoch();
         this.internal = PackSection.isInternal(plan.topicName());
     }
 
     @Override
     public boolean take(BatchHeader batch) {
-        if (batch.baseOffset() != readEnd || batch.recordCount() == 0) {
+        // Before a promotion, the same producer id was somebody else's.
+        boolean isLeftOut =
+                batch.recordCount() == 0
+                        || SourceEpochs.isOfSource(batch.partitionLeaderEpoch(), lastEpoch);
+        if (batch.baseOffset() != readEnd || isLeftOut) {
             gaps++;
             seen.clear();
         }
         readEnd = batch.endOffset();
-        if (!batch.isTransactional() || batch.recordCount() == 0) {
+        if (!batch.isTransactional() || isLeftOut) {
             return true;
         }
         Producer producer = new Producer(batch.producerId(), batch.producerEpoch());

@@ -57,7 +57,8 @@ public final class TransactionDecisions {
         return new TransactionDecisions(
                 partitions.stream()
                         .flatMap(partition -> partition.state().producers().stream())
-                        .filter(producer -> producer.openTxnFirstOffset().isPresent())
+                        .filter(producer ->
+                                producer.openTxnFirstOffset().isPresent() && !producer.isOfSource())
                         .map(ProducerState::producerId)
                         .collect(Collectors.toSet()),
                 atCut);
@@ -134,7 +135,7 @@ public final class TransactionDecisions {
         TopicPartition partition = new TopicPartition(plan.topicName(), plan.id().partition());
         Producer writer = new Producer(open.producerId(), open.producerEpoch());
         Newest last = newest.get(writer.id());
-        if (last == null) {
+        if (last == null || open.isOfSource()) {
             return false;
         }
         Coordinator coordinator = last.coordinator();

@@ -69,6 +69,7 @@ public final class TransactionalPartitions {
     private void add(Trace trace) {
         long producerId = trace.state().producerId();
         if (isOfThisGeneration(producerId)
+                && !trace.state().isOfSource()
                 && (trace.isOpen() || trace.state().coordinatorEpoch() >= 0)) {
             traces.computeIfAbsent(producerId, _ -> new LinkedHashMap<>())
                     .put(trace.partition(), trace);

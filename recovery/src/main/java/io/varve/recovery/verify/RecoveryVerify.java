@@ -206,11 +206,11 @@ public final class RecoveryVerify {
         if (compared == Records.NONE) {
             long stable =
                     plan.openTransactions() == 0 ? end : cluster.stableOffset(topic, partition);
-            if (stable < plan.endOffset()) {
+            if (stable < plan.sourceStableEnd()) {
                 add(
                         What.TRANSACTION,
                         subject,
-                        differs(subject, "last stable", stable, plan.endOffset()));
+                        differs(subject, "last stable", stable, plan.sourceStableEnd()));
             }
             return false;
         }

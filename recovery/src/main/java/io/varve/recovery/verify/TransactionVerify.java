@@ -2,6 +2,7 @@
 package io.varve.recovery.verify;
 
 import io.varve.manifest.CorruptObjectException;
+import io.varve.manifest.state.SourceEpochs;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.recovery.Finding;
@@ -150,7 +151,7 @@ final class TransactionVerify {
                 Math.min(
                         partition.endOffset(),
                         cluster.stableOffset(name.topic(), name.partition()));
-        if (restored && stable < partition.endOffset()) {
+        if (restored && stable < partition.sourceStableEnd()) {
             add(
                     name,
                     "a restored transaction is still open: partition="
@@ -166,11 +167,15 @@ final class TransactionVerify {
                         cluster.committedRecords(name.topic(), name.partition(), from, stable),
                         from,
                         stable);
+        // A link's source has the same producer ids; the partition knows those of this cluster.
+        boolean mayBeCopied =
+                SourceEpochs.isOfSource((int) partition.epochMax(), partition.firstEpoch());
         CommitMarkers markers =
                 new CommitMarkers(
                         partition,
                         writer ->
-                                partitions.isOfThisGeneration(writer.id())
+                                (!mayBeCopied || partitions.trace(writer.id(), name).isPresent())
+                                        && partitions.isOfThisGeneration(writer.id())
                                         && (epochOf(writer).isPresent()
                                                 || isAfterCoordinator(writer)));
         if (read(partition, from, batch -> markers.take(batch) && reading.take(batch))) {
