@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.server;
+import io.varve.broker.link.ProgressCalls;
 
 import io.varve.broker.api.PeerForwarding;
 import io.varve.broker.cluster.ArchiveWaits;
@@ -46,6 +47,7 @@ final class Control {
     final ShardLease lease;
     final ClusterRaft raft;
     final ClusterStates states;
+    final ProgressCalls linkProgress;
 
     Control(Basics basics, Storage storage) {
         BrokerConfig config = basics.config;
@@ -116,6 +118,7 @@ final class Control {
                         storage.store(Priority.JOURNAL),
                         System::nanoTime);
         raft = new ClusterRaft(shards, duties, view, peers);
+        linkProgress = new ProgressCalls(new ShardLeaders(shards.dataShards(), view), peers);
         states =
                 new ClusterStates(
                         cluster, shards, config.listeners().advertised().getFirst().name());

@@ -40,6 +40,7 @@ class ArchitectureTest {
                     "cluster",
                     "disk",
                     "http",
+                    "link",
                     "lag",
                     "api",
                     "quota",
