@@ -16,6 +16,7 @@ import io.varve.cli.doctor.DebugCommand;
 import io.varve.cli.doctor.DoctorCommand;
 import io.varve.cli.export.ExportCommand;
 import io.varve.cli.group.GroupCommand;
+import io.varve.cli.link.LinkCommand;
 import io.varve.cli.point.RestorePointCommand;
 import io.varve.cli.profile.ProfileCommand;
 import io.varve.cli.quota.QuotaCommand;
@@ -73,6 +74,7 @@ final class Varve implements Runnable {
                     RestorePointCommand.class,
                     RecoverCommand.class,
                     ExportCommand.class,
+                    LinkCommand.class,
                     AuditCommand.class,
                     ConsoleCommand.class,
                     DoctorCommand.class,

@@ -9,6 +9,7 @@ import io.varve.console.brokers.Brokers;
 import io.varve.console.bucket.BucketSection;
 import io.varve.console.groups.GroupsSection;
 import io.varve.console.home.Home;
+import io.varve.console.links.LinkPages;
 import io.varve.console.records.RecordsSection;
 import io.varve.console.recovery.RecoverySection;
 import io.varve.console.site.Site;
@@ -35,6 +36,7 @@ public final class Console implements Service {
         sections.add(RecordsSection.routes(site));
         sections.add(GroupsSection.routes(site));
         sections.add(Brokers.routes(site));
+        sections.add(LinkPages.routes(site));
         sections.add(AccessSection.routes(site));
         sections.add(BucketSection.routes(site, broker.config().archive()));
         sections.add(RecoverySection.routes(site));

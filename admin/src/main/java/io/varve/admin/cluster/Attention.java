@@ -42,6 +42,7 @@ public final class Attention {
         attention.jobs();
         attention.certificates();
         attention.topics();
+        attention.links();
         return attention.concerns.stream().sorted(Comparator.comparing(Concern::severity)).toList();
     }
 
@@ -285,6 +286,16 @@ public final class Attention {
                             + " more days",
                     ending,
                     nextStep);
+        }
+    }
+
+    private void links() {
+        if (!survey.linkProblems().isEmpty()) {
+            warning(
+                    Subject.links,
+                    "a link does not follow everything",
+                    survey.linkProblems(),
+                    "`varve link status` says what has happened, and what to do");
         }
     }
 

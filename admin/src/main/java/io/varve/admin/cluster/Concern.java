@@ -24,7 +24,8 @@ public record Concern(
         brokers,
         bucket,
         recovery,
-        groups
+        groups,
+        links
     }
 
     /// Keeps the first few details, and counts the rest.

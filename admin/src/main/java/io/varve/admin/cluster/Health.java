@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /// Whether brokers, shards, disks and jobs work. [Attention] adds what to do.
 ///
@@ -122,6 +123,24 @@ public record Health(
                 failingJobs,
                 List.copyOf(held.keySet()),
                 problems);
+    }
+
+    /// With more problems.
+    Health with(List<String> more) {
+        return new Health(
+                healthy && more.isEmpty(),
+                controllerId,
+                brokers,
+                brokersAlive,
+                shards,
+                leaderless,
+                underReplicated,
+                diskFull,
+                notArchived,
+                draining,
+                failingJobs,
+                retentionHeld,
+                Stream.concat(problems.stream(), more.stream()).toList());
     }
 
     /// What to do about a shard of which no majority is in sync. The metadata may still name its

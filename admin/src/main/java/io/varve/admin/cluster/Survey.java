@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// The reports of all brokers, asked for side by side, so that one that hangs delays no other.
 ///
@@ -99,6 +100,15 @@ public record Survey(ClusterState state, SortedMap<Integer, BrokerReport> report
         return details;
     }
 
+    /// One line for each link and kind of problem.
+    public List<String> linkProblems() {
+        return details().values().stream()
+                .flatMap(each -> Stream.ofNullable(each.linkProblems()))
+                .flatMap(List::stream)
+                .distinct()
+                .toList();
+    }
+
     /// Each shard as its leader has it.
     public List<ShardStatus> archives() {
         return reports.values().stream()
@@ -118,12 +128,21 @@ public record Survey(ClusterState state, SortedMap<Integer, BrokerReport> report
             held.putAll(report.retentionHeld());
         });
         return Health.of(
-                state,
-                silent,
-                disks,
-                archives(),
-                reports.values().stream().flatMap(report -> report.failingJobs().stream()).toList(),
-                held);
+                        state,
+                        silent,
+                        disks,
+                        archives(),
+                        reports.values().stream()
+                                .flatMap(report -> report.failingJobs().stream())
+                                .toList(),
+                        held)
+                .with(
+                        linkProblems().stream()
+                                .map(line ->
+                                        "link does not follow everything: "
+                                                + line
+                                                + "; see `varve link status`")
+                                .toList());
     }
 
     /// With the brokers of [#silent] as problems.

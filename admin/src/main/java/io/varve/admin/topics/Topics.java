@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.varve.admin.BrokerApi;
 import io.varve.admin.Cluster;
 import io.varve.admin.CommandFailure;
+import io.varve.admin.links.Links;
 import io.varve.broker.http.AdminView.PartitionStorage;
 import io.varve.broker.http.AdminView.TopicStorage;
 import io.varve.broker.http.TopicFiguresView;
@@ -39,12 +40,14 @@ public record Topics(Cluster cluster) {
 
     /// @param configs the topic's own
     /// @param warnings settings that do not do what they say: none in this version
+    /// @param link the link that it follows; null if there is none, or no HTTP listener answers
     public record Described(
             String topic,
             String topicId,
             List<Partition> partitions,
             Map<String, String> configs,
-            List<String> warnings) {}
+            List<String> warnings,
+            @Nullable String link) {}
 
     /// @param leader -1 when there is none
     public record Partition(int partition, int leader, List<Integer> replicas, List<Integer> isr) {}
@@ -108,7 +111,8 @@ public record Topics(Cluster cluster) {
                     topic.topicId().toString(),
                     topic.partitions().stream().map(Topics::partition).toList(),
                     own,
-                    List.of());
+                    List.of(),
+                    new Links(cluster).of(name).orElse(null));
         }
     }
 

@@ -286,6 +286,7 @@ class OverviewTest {
                         List.of(),
                         certificates,
                         paused,
-                        rehearsalFailedAt));
+                        rehearsalFailedAt,
+                        List.of()));
     }
 }

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 /// cache/             chunks of cold objects; may be wiped at any time
 /// documents/         copies of the bucket's documents: put back there when they are gone
 /// altered-tls.properties   key stores and trust stores that were set while the broker ran
+/// link-keys/         the keys that open the passwords of links
 /// tmp/               native libraries, where the machine's own folder does not allow them
 /// ballast            takes room that a full disk frees; may be deleted at any time
 /// ```
@@ -114,6 +115,10 @@ public final class DataDirectory implements AutoCloseable {
 
     public Path documents() {
         return root.resolve("documents");
+    }
+
+    public Path linkKeys() {
+        return root.resolve("link-keys");
     }
 
     public Path temporary() {

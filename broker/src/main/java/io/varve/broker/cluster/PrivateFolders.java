@@ -28,7 +28,7 @@ public final class PrivateFolders {
 
     private static final Pattern OTHER_OWN =
             Pattern.compile(
-                    "raft(\\.large-tables)?|tmp|bucket|ballast|\\.lock|lost\\+found|(varve|altered-tls)\\.properties(\\.new)?");
+                    "raft(\\.large-tables)?|tmp|link-keys|bucket|ballast|\\.lock|lost\\+found|(varve|altered-tls)\\.properties(\\.new)?");
 
     private PrivateFolders() {}
 

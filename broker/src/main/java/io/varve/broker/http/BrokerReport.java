@@ -33,6 +33,7 @@ public record BrokerReport(
     /// @param partitionsMoving in the whole cluster
     /// @param pausedTopics with `archive.paused`, of those that the user may describe
     /// @param rehearsalFailedAt null unless the last rehearsal failed
+    /// @param linkProblems only the controller tells them; null from a version without links
     public record Details(
             String now,
             String startedAt,
@@ -46,7 +47,8 @@ public record BrokerReport(
             List<MemoryPart> memory,
             List<Certificate> certificates,
             List<String> pausedTopics,
-            @Nullable String rehearsalFailedAt) {}
+            @Nullable String rehearsalFailedAt,
+            @Nullable List<String> linkProblems) {}
 
     /// What this broker knows of the outcome of a restore.
     ///

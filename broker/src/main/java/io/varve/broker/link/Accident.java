@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.link;
-import io.varve.manifest.metadata.LinkAccidents;
 
+import io.varve.manifest.metadata.LinkAccidents;
 import java.util.Locale;
 
 /// Something that keeps a linked partition from being a whole copy of its source.
@@ -15,9 +15,10 @@ public record Accident(Kind kind, String message) {
 
     /// What an accident does to the partition.
     public enum Effect {
-        /// The source no longer continues the copy. Stored in the metadata; nothing more is fetched.
+        /// The source no longer continues the copy. Stored in the metadata; nothing more is
+        /// fetched.
         STOPS,
-        
+
         /// The link tries again, and goes on when the cause is gone. Only the leader knows of it.
         PASSES
     }
@@ -28,7 +29,7 @@ public record Accident(Kind kind, String message) {
         LOG_TRUNCATED(Effect.STOPS),
         MARKER_LOST(Effect.STOPS),
         EPOCH_TOO_HIGH(Effect.STOPS),
-        
+
         TOPIC_MISSING(Effect.PASSES),
         OTHER_CLUSTER(Effect.PASSES),
         CORRUPT_BATCH(Effect.PASSES),

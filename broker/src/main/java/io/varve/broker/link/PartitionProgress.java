@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.link;
-import io.varve.manifest.metadata.LinkAccidents;
-import java.util.List;
 
 import io.varve.manifest.PartitionId;
+import io.varve.manifest.metadata.LinkAccidents;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// How far a linked partition is, as its leader sees it. Null means unknown, never 0.
@@ -37,14 +37,37 @@ public record PartitionProgress(
 
     static PartitionProgress unknown(PartitionId id) {
         return new PartitionProgress(
-                id.topicId().toString(), id.partition(), null, null, null, null, null, null, 0, false, null, List.of(), 0);
+                id.topicId().toString(),
+                id.partition(),
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                0,
+                false,
+                null,
+                List.of(),
+                0);
     }
 
     /// With what the metadata has on record.
     PartitionProgress with(LinkAccidents stored) {
-        return new PartitionProgress(topicId, partition, endOffset, sourceEndOffset, sourceStableOffset, seenAgoMs,
-                lagRecords, lagMs, openTransactions, confirmed,
-                stored.stop().map(Accident::of).orElse(accident), stored.gaps(), stored.missedOffsets());
+        return new PartitionProgress(
+                topicId,
+                partition,
+                endOffset,
+                sourceEndOffset,
+                sourceStableOffset,
+                seenAgoMs,
+                lagRecords,
+                lagMs,
+                openTransactions,
+                confirmed,
+                stored.stop().map(Accident::of).orElse(accident),
+                stored.gaps(),
+                stored.missedOffsets());
     }
 
     /// Whether everything that the source had when a fresh call began is committed here, and no

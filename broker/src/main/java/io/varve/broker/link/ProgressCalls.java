@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.link;
-import org.apache.kafka.image.ConfigurationsImage;
-import io.varve.manifest.metadata.LinkAccidents;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -10,6 +8,7 @@ import io.varve.broker.peers.ShardLeaders;
 import io.varve.broker.raft.PeerClient;
 import io.varve.broker.raft.PeerHandler;
 import io.varve.manifest.PartitionId;
+import io.varve.manifest.metadata.LinkAccidents;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -23,6 +22,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.image.ConfigurationsImage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,13 +87,15 @@ public final class ProgressCalls {
                     .placement(id)
                     .map(place -> leaders.of(place.shard()))
                     .orElse(OptionalInt.empty())
-                    .ifPresent(leader -> byLeader.computeIfAbsent(leader, _ -> new ArrayList<>()).add(id));
+                    .ifPresent(leader ->
+                            byLeader.computeIfAbsent(leader, _ -> new ArrayList<>()).add(id));
         }
         Map<PartitionId, PartitionProgress> found = new ConcurrentHashMap<>();
         List<CompletableFuture<?>> calls = new ArrayList<>();
         byLeader.forEach((leader, led) -> {
             for (int from = 0; from < led.size(); from += PARTITIONS_PER_CALL) {
-                List<PartitionId> some = led.subList(from, Math.min(led.size(), from + PARTITIONS_PER_CALL));
+                List<PartitionId> some =
+                        led.subList(from, Math.min(led.size(), from + PARTITIONS_PER_CALL));
                 calls.add(
                         send(leader, some, fresh)
                                 .thenAccept(answers -> {
@@ -102,7 +104,10 @@ public final class ProgressCalls {
                                     }
                                 })
                                 .exceptionally(failure -> {
-                                    LOG.debug("a leader of linked partitions does not answer: broker={}", leader, failure);
+                                    LOG.debug(
+                                            "a leader of linked partitions does not answer: broker={}",
+                                            leader,
+                                            failure);
                                     return null;
                                 }));
             }
@@ -110,19 +115,25 @@ public final class ProgressCalls {
         calls.forEach(CompletableFuture::join);
         ConfigurationsImage configs = leaders.peers().metadata().image().configs();
         return partitions.stream()
-                .map(id -> found.getOrDefault(id, PartitionProgress.unknown(id)).with(LinkAccidents.of(configs, id)))
+                .map(id ->
+                        found.getOrDefault(id, PartitionProgress.unknown(id))
+                                .with(LinkAccidents.of(configs, id)))
                 .toList();
     }
 
-    private CompletableFuture<List<PartitionProgress>> send(int leader, List<PartitionId> partitions, boolean fresh) {
+    private CompletableFuture<List<PartitionProgress>> send(
+            int leader, List<PartitionId> partitions, boolean fresh) {
         if (leader == leaders.peers().nodeId()) {
             return here.of(partitions, fresh);
         }
         Optional<HostPort> address = leaders.peers().aliveAt(leader);
         if (address.isEmpty()) {
-            return CompletableFuture.failedFuture(new IOException("broker is not alive: broker=" + leader));
+            return CompletableFuture.failedFuture(
+                    new IOException("broker is not alive: broker=" + leader));
         }
-        ByteBuffer question = ByteBuffer.allocate(1 + PARTITION_BYTES * partitions.size()).put((byte) (fresh ? 1 : 0));
+        ByteBuffer question =
+                ByteBuffer.allocate(1 + PARTITION_BYTES * partitions.size())
+                        .put((byte) (fresh ? 1 : 0));
         for (PartitionId id : partitions) {
             question.putLong(id.topicId().getMostSignificantBits())
                     .putLong(id.topicId().getLeastSignificantBits())

@@ -33,36 +33,44 @@ public final class SourceSettings {
 
     private static final Map<String, String> LOGIN_MODULES =
             Map.of(
-                    "PLAIN", SECURITY + "plain.PlainLoginModule",
-                    "SCRAM-SHA-256", SECURITY + "scram.ScramLoginModule",
-                    "SCRAM-SHA-512", SECURITY + "scram.ScramLoginModule",
-                    OAUTH, SECURITY + "oauthbearer.OAuthBearerLoginModule");
+                    "PLAIN",
+                    SECURITY + "plain.PlainLoginModule",
+                    "SCRAM-SHA-256",
+                    SECURITY + "scram.ScramLoginModule",
+                    "SCRAM-SHA-512",
+                    SECURITY + "scram.ScramLoginModule",
+                    OAUTH,
+                    SECURITY + "oauthbearer.OAuthBearerLoginModule");
 
     private static final Set<String> ALLOWED =
-            words("""
-                client.id client.dns.lookup request.timeout.ms receive.buffer.bytes
-                send.buffer.bytes socket.connection.setup.timeout.ms
-                socket.connection.setup.timeout.max.ms security.protocol
-                ssl.protocol ssl.enabled.protocols ssl.cipher.suites
-                ssl.endpoint.identification.algorithm ssl.truststore.type
-                ssl.truststore.certificates ssl.keystore.type ssl.keystore.key
-                ssl.keystore.certificate.chain ssl.key.password
-                sasl.mechanism sasl.jaas.config sasl.login.callback.handler.class
-                sasl.login.connect.timeout.ms sasl.login.read.timeout.ms
-                sasl.oauthbearer.token.endpoint.url sasl.oauthbearer.scope
-                sasl.oauthbearer.client.credentials.client.id
-                sasl.oauthbearer.client.credentials.client.secret
-                sasl.oauthbearer.scope.claim.name sasl.oauthbearer.sub.claim.name
-                sasl.oauthbearer.header.urlencode""");
+            words(
+                    """
+                    client.id client.dns.lookup request.timeout.ms receive.buffer.bytes
+                    send.buffer.bytes socket.connection.setup.timeout.ms
+                    socket.connection.setup.timeout.max.ms security.protocol
+                    ssl.protocol ssl.enabled.protocols ssl.cipher.suites
+                    ssl.endpoint.identification.algorithm ssl.truststore.type
+                    ssl.truststore.certificates ssl.keystore.type ssl.keystore.key
+                    ssl.keystore.certificate.chain ssl.key.password
+                    sasl.mechanism sasl.jaas.config sasl.login.callback.handler.class
+                    sasl.login.connect.timeout.ms sasl.login.read.timeout.ms
+                    sasl.oauthbearer.token.endpoint.url sasl.oauthbearer.scope
+                    sasl.oauthbearer.client.credentials.client.id
+                    sasl.oauthbearer.client.credentials.client.secret
+                    sasl.oauthbearer.scope.claim.name sasl.oauthbearer.sub.claim.name
+                    sasl.oauthbearer.header.urlencode\
+                    """);
 
     /// Usual in the files of applications, and without meaning for a link.
     private static final Set<String> IGNORED =
-            words("""
-                bootstrap.servers group.id group.protocol acks retries linger.ms batch.size
-                compression.type enable.idempotence enable.auto.commit auto.offset.reset
-                isolation.level session.timeout.ms max.poll.records max.poll.interval.ms
-                default.api.timeout.ms retry.backoff.ms key.serializer value.serializer
-                key.deserializer value.deserializer""");
+            words(
+                    """
+                    bootstrap.servers group.id group.protocol acks retries linger.ms batch.size
+                    compression.type enable.idempotence enable.auto.commit auto.offset.reset
+                    isolation.level session.timeout.ms max.poll.records max.poll.interval.ms
+                    default.api.timeout.ms retry.backoff.ms key.serializer value.serializer
+                    key.deserializer value.deserializer\
+                    """);
 
     private SourceSettings() {}
 
@@ -91,7 +99,8 @@ public final class SourceSettings {
         if (protocol.strip().toUpperCase(Locale.ROOT).startsWith("SASL")) {
             checkLogin(kept);
         } else if (kept.keySet().stream().anyMatch(key -> key.startsWith("sasl."))) {
-            throw refused("security.protocol", "with sasl settings, give SASL_SSL or SASL_PLAINTEXT");
+            throw refused(
+                    "security.protocol", "with sasl settings, give SASL_SSL or SASL_PLAINTEXT");
         }
         return kept;
     }
@@ -120,12 +129,18 @@ public final class SourceSettings {
         String mechanism = settings.getOrDefault(SaslConfigs.SASL_MECHANISM, "").strip();
         String module = LOGIN_MODULES.get(mechanism);
         if (module == null) {
-            throw refused(SaslConfigs.SASL_MECHANISM, "give PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER");
+            throw refused(
+                    SaslConfigs.SASL_MECHANISM,
+                    "give PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER");
         }
         if (!module.equals(loginModule(settings.get(SaslConfigs.SASL_JAAS_CONFIG)))) {
             throw refused(
                     SaslConfigs.SASL_JAAS_CONFIG,
-                    "for " + mechanism + " give one entry: " + module + " required OPTION=\"VALUE\" ...;");
+                    "for "
+                            + mechanism
+                            + " give one entry: "
+                            + module
+                            + " required OPTION=\"VALUE\" ...;");
         }
         if (mechanism.equals(OAUTH)) {
             checkTokenService(settings);
@@ -140,7 +155,8 @@ public final class SourceSettings {
             return ""; // Kafka would take the broker's own JAAS file
         }
         try {
-            return JaasContext.loadClientContext(Map.of(SaslConfigs.SASL_JAAS_CONFIG, new Password(jaas)))
+            return JaasContext.loadClientContext(
+                            Map.of(SaslConfigs.SASL_JAAS_CONFIG, new Password(jaas)))
                     .configurationEntries()
                     .getFirst()
                     .getLoginModuleName();
@@ -160,7 +176,9 @@ public final class SourceSettings {
         if (Arrays.stream(System.getProperty(ALLOWED_URLS, "").split(",", -1))
                 .map(String::strip)
                 .noneMatch(url::equals)) {
-            throw refused(TOKEN_URL, "start every broker with -D" + ALLOWED_URLS + "=URL to allow this address");
+            throw refused(
+                    TOKEN_URL,
+                    "start every broker with -D" + ALLOWED_URLS + "=URL to allow this address");
         }
     }
 

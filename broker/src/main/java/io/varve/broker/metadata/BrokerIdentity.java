@@ -46,6 +46,9 @@ public record BrokerIdentity(
                 raft,
                 rack,
                 advertised,
-                Set.of(ArchiveAckSupport.FEATURE, DirectSegmentSupport.FEATURE));
+                Set.of(
+                        ArchiveAckSupport.FEATURE,
+                        DirectSegmentSupport.FEATURE,
+                        LinkSupport.FEATURE));
     }
 }

@@ -150,6 +150,9 @@ public final class Controller implements AutoCloseable {
                                             + broker.nodeId())));
         }
         ApiError tooOld = ArchiveAckSupport.checkBroker(image, broker);
+        if (tooOld.isSuccess()) {
+            tooOld = LinkSupport.checkBroker(image, broker);
+        }
         if (tooOld.isFailure()) {
             return new Plan<>(List.of(), Registration.failed(tooOld));
         }
@@ -322,6 +325,11 @@ public final class Controller implements AutoCloseable {
     /// For restored topics; each answers as [#createTopics].
     public RestoreChanges restores() {
         return new RestoreChanges(this, settings, topicPlans, ports.clock());
+    }
+
+    /// For the topics of links.
+    public LinkedTopicChanges linkedTopics() {
+        return new LinkedTopicChanges(this, settings.config(), topicPlans);
     }
 
     /// A change that also deletes topics.

@@ -4,6 +4,7 @@ package io.varve.broker.metadata;
 import io.varve.broker.config.BrokerConfig;
 import io.varve.broker.config.TopicConfigs;
 import io.varve.manifest.PartitionId;
+import io.varve.manifest.metadata.LinkedTopic;
 import io.varve.manifest.metadata.PartitionMove;
 import io.varve.manifest.metadata.RestoredRow;
 import io.varve.manifest.metadata.RetentionGuard;
@@ -21,6 +22,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidTopicException;
@@ -199,6 +201,58 @@ final class TopicPlans {
                                 ApiError.NONE,
                                 made.partitions(),
                                 made.replicationFactor())));
+    }
+
+    /// Creates a link's topics, or gives them more partitions.
+    Plan<List<TopicResult>> link(MetadataImage image, List<LinkedTopicChanges.Wanted> topics) {
+        List<ApiMessageAndVersion> records = new ArrayList<>();
+        List<TopicResult> results = new ArrayList<>();
+        ShardPlacement placement = placement(image);
+        Map<String, String> collisions = collisionNames(image);
+        for (LinkedTopicChanges.Wanted wanted : topics) {
+            LinkedTopic row = wanted.row();
+            String name = row.sourceTopic();
+            TopicImage there = image.topics().getTopic(name);
+            if (there != null && wanted.isLinkedAs(LinkedTopic.of(image.configs(), there.id()))) {
+                for (int added = there.partitions().size(); added < wanted.partitions(); added++) {
+                    records.add(
+                            partitionRecord(
+                                    there.id(),
+                                    added,
+                                    placement.next(factorOf(there, placement)),
+                                    wanted.baseEpoch()));
+                }
+                results.add(TopicResult.done(name, there.id()));
+                continue;
+            }
+            NewTopic topic =
+                    new NewTopic(name, wanted.partitions(), (short) -1, Map.of(), wanted.configs());
+            Checked<Layout> layout = layout(image, topic);
+            Optional<ApiError> error =
+                    Stream.of(
+                                    nameError(image, collisions, name),
+                                    layout.error(),
+                                    configs(image, topic).error())
+                            .filter(ApiError::isFailure)
+                            .findFirst();
+            if (error.isPresent()) {
+                results.add(TopicResult.failed(name, error.get()));
+                continue;
+            }
+            collisions.put(Topic.unifyCollisionChars(name), name);
+            Uuid id = topicIds.get();
+            records.add(row.record(id));
+            records.addAll(
+                    topicRecords(
+                            name,
+                            id,
+                            layout.value().orElseThrow(),
+                            new TreeMap<>(wanted.configs()),
+                            placement,
+                            (_, _) -> wanted.baseEpoch()));
+            results.add(TopicResult.done(name, id));
+        }
+        return new Plan<>(withShards(placement, records), results);
     }
 
     private static List<ApiMessageAndVersion> withShards(
@@ -572,6 +626,7 @@ final class TopicPlans {
             } else {
                 records.add(Records.of(new RemoveTopicRecord().setTopicId(topic.id())));
                 records.addAll(RestoredRow.forgotten(image.configs(), topic.id()));
+                records.addAll(LinkedTopic.forgotten(image.configs(), topic.id()));
                 records.addAll(RetentionGuard.forgotten(image.configs(), topic.id()));
                 results.add(TopicResult.done(topic.name(), topic.id()));
             }

@@ -43,6 +43,7 @@ public final class Broker implements AutoCloseable {
                     RestorePointService::new,
                     RehearsalService::new,
                     LagService::new,
+                    LinkService::new,
                     AuditLogService::new,
                     parts -> parts.basics().surroundings.console().apply(parts.access()));
 

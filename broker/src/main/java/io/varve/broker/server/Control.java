@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.server;
-import io.varve.broker.link.ProgressCalls;
 
 import io.varve.broker.api.PeerForwarding;
 import io.varve.broker.cluster.ArchiveWaits;
@@ -14,6 +13,9 @@ import io.varve.broker.cluster.ShardSet;
 import io.varve.broker.cluster.ShippedDeletions;
 import io.varve.broker.cluster.Ticks;
 import io.varve.broker.config.BrokerConfig;
+import io.varve.broker.link.KeptKeys;
+import io.varve.broker.link.LinkKeys;
+import io.varve.broker.link.ProgressCalls;
 import io.varve.broker.metadata.ClusterMetadata;
 import io.varve.broker.metadata.Controller;
 import io.varve.broker.metadata.ControllerPorts;
@@ -32,6 +34,8 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.server.config.DelegationTokenManagerConfigs;
 
 /// The controller and this broker's ways to it and to the leaders of shards. Thread-safe.
 final class Control {
@@ -48,6 +52,10 @@ final class Control {
     final ClusterRaft raft;
     final ClusterStates states;
     final ProgressCalls linkProgress;
+    final LinkKeys linkKeys;
+
+    /// The problems of links, a line each; empty unless this broker is the controller.
+    volatile List<String> linkTroubles = List.of();
 
     Control(Basics basics, Storage storage) {
         BrokerConfig config = basics.config;
@@ -119,6 +127,21 @@ final class Control {
                         System::nanoTime);
         raft = new ClusterRaft(shards, duties, view, peers);
         linkProgress = new ProgressCalls(new ShardLeaders(shards.dataShards(), view), peers);
+        Password tokenKey =
+                new DelegationTokenManagerConfigs(config.security()).delegationTokenSecretKey();
+        var keptKeys =
+                new KeptKeys(
+                        config.archive().bucketSettings().encryptionKeyFile(),
+                        tokenKey == null ? "" : tokenKey.value(),
+                        identity.clusterId());
+        linkKeys =
+                new LinkKeys(
+                        storage.directory.linkKeys(),
+                        keptKeys,
+                        view,
+                        peers,
+                        basics.background,
+                        basics.clock);
         states =
                 new ClusterStates(
                         cluster, shards, config.listeners().advertised().getFirst().name());

@@ -114,7 +114,8 @@ final class ReportService implements Service {
                         .filter(topic -> user.may(AclOperation.DESCRIBE, ResourceType.TOPIC, topic))
                         .sorted()
                         .toList(),
-                rehearsalFailedAt(image));
+                rehearsalFailedAt(image),
+                parts.control().linkTroubles);
     }
 
     /// An older version has left only the row of the schedule.

@@ -6,6 +6,7 @@ import io.varve.admin.cluster.Moves;
 import io.varve.cli.shell.ClusterAccess;
 import io.varve.cli.shell.Confirmation;
 import io.varve.cli.shell.Output;
+import io.varve.cli.shell.TimeLimit;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -7,6 +7,7 @@ import io.varve.admin.cluster.Drains.Drain;
 import io.varve.cli.shell.ClusterAccess;
 import io.varve.cli.shell.ExitCode;
 import io.varve.cli.shell.Output;
+import io.varve.cli.shell.TimeLimit;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.Command;

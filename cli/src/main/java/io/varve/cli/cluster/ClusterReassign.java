@@ -7,6 +7,7 @@ import io.varve.admin.cluster.Moves.Target;
 import io.varve.cli.shell.ClusterAccess;
 import io.varve.cli.shell.Confirmation;
 import io.varve.cli.shell.Output;
+import io.varve.cli.shell.TimeLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -6,6 +6,7 @@ import io.varve.admin.cluster.Drains;
 import io.varve.cli.shell.ClusterAccess;
 import io.varve.cli.shell.ExitCode;
 import io.varve.cli.shell.Output;
+import io.varve.cli.shell.TimeLimit;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

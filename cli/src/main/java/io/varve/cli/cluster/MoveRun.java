@@ -8,6 +8,7 @@ import io.varve.cli.shell.Confirmation;
 import io.varve.cli.shell.ExitCode;
 import io.varve.cli.shell.Output;
 import io.varve.cli.shell.Table;
+import io.varve.cli.shell.TimeLimit;
 import java.util.List;
 
 /// Asks whether planned moves are to be made, makes them, and waits. Owner: one command.

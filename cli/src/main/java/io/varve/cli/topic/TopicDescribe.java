@@ -39,6 +39,10 @@ final class TopicDescribe implements Callable<Integer> {
                 .forEach(p -> table.row(p.partition(), p.leader(), p.replicas(), p.isr()));
         StringBuilder text = new StringBuilder();
         text.append("topic ").append(described.topic()).append(", id ").append(described.topicId());
+        if (described.link() != null) {
+            text.append("\nlinked: read-only, its records come from link ")
+                    .append(described.link());
+        }
         text.append('\n').append(table);
         described
                 .configs()

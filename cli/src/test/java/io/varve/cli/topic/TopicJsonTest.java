@@ -34,7 +34,8 @@ class TopicJsonTest {
                         ID,
                         List.of(new Topics.Partition(0, -1, List.of(1), List.of())),
                         Map.of("cleanup.policy", "compact"),
-                        List.of("a setting has no effect")));
+                        List.of("a setting has no effect"),
+                        "prod"));
     }
 
     @Test

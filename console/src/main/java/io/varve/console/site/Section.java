@@ -12,6 +12,7 @@ public enum Section {
     RECORDS("Records", "/records"),
     GROUPS("Groups", "/groups"),
     BROKERS("Brokers", "/brokers"),
+    LINKS("Links", "/links"),
     ACCESS("Access", "/access"),
     BUCKET("Bucket", "/bucket"),
     RECOVERY("Recovery", "/recovery");

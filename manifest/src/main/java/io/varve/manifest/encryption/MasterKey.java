@@ -159,6 +159,11 @@ public final class MasterKey {
         return dataKey().id();
     }
 
+    /// A key for another purpose than the bucket's objects. It tells nothing about this one.
+    public byte[] derive(String purpose) {
+        return DataKey.derive(secret, purpose.getBytes(US_ASCII));
+    }
+
     /// The data key that needs no wrapping: lost wrappings cannot lose it.
     DataKey dataKey() {
         return new DataKey(DataKey.derive(secret, DATA));

@@ -35,8 +35,14 @@ public record LinkAccidents(Optional<Stop> stop, List<Gap> gaps, long missedOffs
 
         /// For an operator.
         public String message(String topic, int partition) {
-            return "records expired at the source before they were fetched: topic=" + topic
-                    + ", partition=" + partition + ", offsets=" + baseOffset + " to " + (endOffset - 1)
+            return "records expired at the source before they were fetched: topic="
+                    + topic
+                    + ", partition="
+                    + partition
+                    + ", offsets="
+                    + baseOffset
+                    + " to "
+                    + (endOffset - 1)
                     + "; the link goes on after them. Raise the source's retention, or keep the lag below it";
         }
     }
@@ -63,12 +69,15 @@ public record LinkAccidents(Optional<Stop> stop, List<Gap> gaps, long missedOffs
         long end = next.endOffset();
         while (!all.isEmpty() && all.getLast().endOffset() >= base) {
             Gap last = all.removeLast();
-            missed -= Math.max(0, Math.min(end, last.endOffset()) - Math.max(base, last.baseOffset()));
+            missed -=
+                    Math.max(
+                            0, Math.min(end, last.endOffset()) - Math.max(base, last.baseOffset()));
             base = Math.min(base, last.baseOffset());
             end = Math.max(end, last.endOffset());
         }
         all.add(new Gap(base, end, next.noticedMs()));
-        return new LinkAccidents(stop, all.subList(Math.max(0, all.size() - GAPS_MAX), all.size()), missed);
+        return new LinkAccidents(
+                stop, all.subList(Math.max(0, all.size() - GAPS_MAX), all.size()), missed);
     }
 
     public static LinkAccidents of(ConfigurationsImage configs, PartitionId id) {
@@ -86,7 +95,9 @@ public record LinkAccidents(Optional<Stop> stop, List<Gap> gaps, long missedOffs
         for (PartitionId id : partitions(configs, topicId)) {
             LinkAccidents before = of(configs, id);
             if (before.stop.isPresent()) {
-                records.add(new LinkAccidents(Optional.empty(), before.gaps, before.missedOffsets).record(id));
+                records.add(
+                        new LinkAccidents(Optional.empty(), before.gaps, before.missedOffsets)
+                                .record(id));
             }
         }
         return records;
@@ -102,7 +113,8 @@ public record LinkAccidents(Optional<Stop> stop, List<Gap> gaps, long missedOffs
         return ROWS.in(configs).keySet().stream()
                 .filter(key -> key.startsWith(prefix))
                 .sorted()
-                .map(key -> new PartitionId(topicId, Integer.parseInt(key.substring(prefix.length()))))
+                .map(key ->
+                        new PartitionId(topicId, Integer.parseInt(key.substring(prefix.length()))))
                 .toList();
     }
 
@@ -112,10 +124,14 @@ public record LinkAccidents(Optional<Stop> stop, List<Gap> gaps, long missedOffs
 
     public String toJson() {
         ObjectNode row = JsonDocument.node();
-        stop.ifPresent(each -> row.putObject("stop").put("kind", each.kind()).put("message", each.message()));
+        stop.ifPresent(each ->
+                row.putObject("stop").put("kind", each.kind()).put("message", each.message()));
         ArrayNode list = row.putArray("gaps");
         for (Gap gap : gaps) {
-            list.addObject().put("baseOffset", gap.baseOffset()).put("endOffset", gap.endOffset()).put("noticedMs", gap.noticedMs());
+            list.addObject()
+                    .put("baseOffset", gap.baseOffset())
+                    .put("endOffset", gap.endOffset())
+                    .put("noticedMs", gap.noticedMs());
         }
         return JsonDocument.compact(row.put("missedOffsets", missedOffsets));
     }
@@ -123,9 +139,17 @@ public record LinkAccidents(Optional<Stop> stop, List<Gap> gaps, long missedOffs
     /// @throws io.varve.manifest.CorruptObjectException the text is no such row
     public static LinkAccidents fromJson(String json) {
         JsonFields in = JsonDocument.parse(json, "accidents of a linked partition");
-        return in.finish(() -> new LinkAccidents(
-                in.optionalInner("stop", each -> new Stop(each.text("kind"), each.text("message"))),
-                in.list("gaps", each -> new Gap(each.i64("baseOffset"), each.i64("endOffset"), each.i64("noticedMs"))),
-                in.i64("missedOffsets")));
+        return in.finish(() ->
+                new LinkAccidents(
+                        in.optionalInner(
+                                "stop", each -> new Stop(each.text("kind"), each.text("message"))),
+                        in.list(
+                                "gaps",
+                                each ->
+                                        new Gap(
+                                                each.i64("baseOffset"),
+                                                each.i64("endOffset"),
+                                                each.i64("noticedMs"))),
+                        in.i64("missedOffsets")));
     }
 }

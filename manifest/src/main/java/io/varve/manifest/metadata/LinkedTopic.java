@@ -4,6 +4,7 @@ package io.varve.manifest.metadata;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.manifest.whole.JsonDocument;
 import io.varve.manifest.whole.JsonFields;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,9 +95,13 @@ public record LinkedTopic(
 
     /// The records that make the metadata forget that a topic is linked; none if it is not.
     public static List<ApiMessageAndVersion> forgotten(ConfigurationsImage configs, Uuid topicId) {
-        return isLinked(configs, topicId)
-                ? List.of(ROWS.record(topicId.toString(), null))
-                : List.of();
+        if (!isLinked(configs, topicId)) {
+            return List.of();
+        }
+        List<ApiMessageAndVersion> records =
+                new ArrayList<>(LinkAccidents.forgotten(configs, topicId));
+        records.add(ROWS.record(topicId.toString(), null));
+        return records;
     }
 
     public String toJson() {

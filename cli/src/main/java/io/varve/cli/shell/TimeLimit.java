@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.varve.cli.cluster;
+package io.varve.cli.shell;
 
 import io.varve.admin.CommandFailure;
-import io.varve.cli.shell.Output;
-import io.varve.cli.shell.ProgressLine;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -12,9 +10,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
-/// The `--timeout` of a command that waits for replicas to move, and the waiting itself. The
-/// cluster goes on when the time is over. Owner: one command.
-final class TimeLimit {
+/// The `--timeout` of a command that waits for the cluster, and the waiting itself. The cluster
+/// goes on when the time is over. Owner: one command.
+public final class TimeLimit {
     private static final Duration LOOK = Duration.ofMillis(500);
 
     /// What a command waits for is said at most this often, and only when it has changed.
@@ -32,20 +30,20 @@ final class TimeLimit {
     private int seconds;
 
     /// For a command that waits as long as it takes.
-    static TimeLimit none() {
+    public static TimeLimit none() {
         TimeLimit limit = new TimeLimit();
         limit.seconds = Integer.MAX_VALUE;
         return limit;
     }
 
     /// Looks at the cluster.
-    interface Look {
+    public interface Look {
         /// @return one line for each thing that is not done; empty when all is
         List<String> waitingFor() throws CommandFailure;
     }
 
     /// To be called before anything is changed.
-    void check() throws CommandFailure {
+    public void check() throws CommandFailure {
         if (seconds < 1) {
             throw new CommandFailure(
                     "not a time limit: --timeout=" + seconds + "; give 1 second or more");
@@ -54,7 +52,7 @@ final class TimeLimit {
 
     /// @param again the command that waits again
     /// @return what is not done when the time is over; empty when all is
-    List<String> await(Output output, String again, Look look) throws CommandFailure {
+    public List<String> await(Output output, String again, Look look) throws CommandFailure {
         AtomicReference<String> shown = new AtomicReference<>("waiting");
         try (ProgressLine line = ProgressLine.onTerminal(output, shown::get)) {
             return await(
@@ -66,7 +64,7 @@ final class TimeLimit {
                         shown.set(
                                 left.size() == 1 && left.getFirst().length() < LINE_CHARS_MAX
                                         ? "waiting for " + left.getFirst()
-                                        : "shards left to wait for: " + left.size());
+                                        : "left to wait for: " + left.size());
                         return left;
                     });
         }
@@ -100,7 +98,7 @@ final class TimeLimit {
         return List.of();
     }
 
-    static String text(List<String> waitingFor) {
+    public static String text(List<String> waitingFor) {
         return waitingFor.stream()
                 .map(line -> "waiting for " + line + "\n")
                 .collect(Collectors.joining());

@@ -1,0 +1,3 @@
+@import io.varve.broker.link.LinkStatus.State
+@param State state
+<span class="badge ${state == State.stopped ? "bad" : state == State.paused || state == State.promoting ? "warn" : "good"}">${state.name()}</span>
