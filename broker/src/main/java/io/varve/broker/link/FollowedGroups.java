@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -47,6 +48,10 @@ final class FollowedGroups {
     private final Map<String, List<Map<TopicPartition, OffsetAndMetadata>>> expected =
             new ConcurrentHashMap<>();
 
+    /// Groups that had offsets when the source last answered for them. Its list leaves out, without
+    /// an error, the groups whose coordinator is down.
+    private final Set<String> seen = new HashSet<>();
+
     /// The groups at the source.
     ///
     /// @param offsets by group; only of those that answered
@@ -69,7 +74,7 @@ final class FollowedGroups {
         return state != GroupState.EMPTY && state != GroupState.DEAD && state != GroupState.UNKNOWN;
     }
 
-    static AtSource read(LinkChoice choice, LinkSource source, LinkFindings.Builder findings)
+    AtSource read(LinkChoice choice, LinkSource source, LinkFindings.Builder findings)
             throws InterruptedException {
         Set<String> groups = new HashSet<>();
         Set<String> active = new HashSet<>();
@@ -94,6 +99,7 @@ final class FollowedGroups {
             findings.problem(NOT_FOLLOWED, null, e.text());
         }
         Map<String, Map<TopicPartition, OffsetAndMetadata>> offsets = new HashMap<>();
+        groups.addAll(seen);
         source.offsets(groups)
                 .forEach((group, answer) -> {
                     if (answer
@@ -102,6 +108,11 @@ final class FollowedGroups {
                                 new HashMap<>(found.value());
                         committed.values().removeIf(Objects::isNull);
                         offsets.put(group, committed);
+                        if (committed.isEmpty()) {
+                            seen.remove(group);
+                        } else {
+                            seen.add(group);
+                        }
                     } else if (answer
                             instanceof
                             Answer.Failed<Map<TopicPartition, OffsetAndMetadata>> failed) {
@@ -120,7 +131,7 @@ final class FollowedGroups {
         Map<String, Map<TopicPartition, OffsetAndMetadata>> wanted = new TreeMap<>();
         source.offsets().forEach((group, offsets) -> wanted.put(group, arrived(offsets, ends)));
         wanted.values().removeIf(Map::isEmpty);
-        expected.keySet().retainAll(source.offsets().keySet());
+        expected.keySet().retainAll(seen);
         findings.groups = 0;
         if (wanted.isEmpty()) {
             return;
@@ -213,11 +224,11 @@ final class FollowedGroups {
                         .anyMatch(partition ->
                                 known == null
                                         ? joined.containsKey(group)
-                                        : known.stream()
-                                                .noneMatch(offsets ->
-                                                        Objects.equals(
-                                                                offsets.get(partition),
-                                                                here.get(partition))));
+                                        : isOwnCommit(
+                                                Objects.requireNonNull(here.get(partition)),
+                                                offsetsOf(partition, known),
+                                                Objects.requireNonNull(wanted.get(partition)),
+                                                joined.containsKey(group)));
         if (committedHere) {
             return CompletableFuture.completedFuture(Outcome.MOVED);
         }
@@ -241,6 +252,31 @@ final class FollowedGroups {
                     expected.put(group, List.of(after));
                     return Outcome.FOLLOWS;
                 });
+    }
+
+    private static List<OffsetAndMetadata> offsetsOf(
+            TopicPartition partition, List<Map<TopicPartition, OffsetAndMetadata>> states) {
+        return states.stream()
+                .map(offsets -> offsets.get(partition))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /// Whether an offset here is not the link's. A commit that timed out, or one of an earlier
+    /// controller, can arrive late. It lies between the offsets that the link knows and the
+    /// source's, so such an offset counts only in a group that has had members.
+    static boolean isOwnCommit(
+            OffsetAndMetadata here,
+            List<OffsetAndMetadata> known,
+            OffsetAndMetadata wanted,
+            boolean joined) {
+        LongSummaryStatistics passed =
+                known.stream().mapToLong(OffsetAndMetadata::offset).summaryStatistics();
+        passed.accept(wanted.offset());
+        return !known.contains(here)
+                && (joined
+                        || here.offset() > passed.getMax()
+                        || (!known.isEmpty() && here.offset() < passed.getMin()));
     }
 
     private void record(

@@ -105,7 +105,7 @@ final class LinkJob implements AutoCloseable {
         requireSameCluster(link, from);
         LinkChoice choice = new LinkChoice(link.options());
         Map<Uuid, LinkedTopic> promoting = rows(link, state -> state == State.PROMOTING);
-        FollowedGroups.AtSource atSource = FollowedGroups.read(choice, from, found);
+        FollowedGroups.AtSource atSource = groups.read(choice, from, found);
         Set<Uuid> confirmed = topics.follow(link, choice, from, found);
         if (!promoting.isEmpty() || parts.nanos().getAsLong() - slowDueNs >= 0) {
             followSlowParts(link, choice, from, confirmed);
