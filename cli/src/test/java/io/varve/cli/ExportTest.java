@@ -24,6 +24,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -418,6 +419,15 @@ class ExportTest {
         assertThat(offsets("busy")).isEmpty();
         assertThat(settings("old")).containsEntry("retention.ms", "-1");
         assertThat(values("old")).containsExactly("a");
+
+        admin.alterConsumerGroupOffsets(
+                        "busy", Map.of(new TopicPartition("old", 0), new OffsetAndMetadata(7)))
+                .all()
+                .get();
+        for (int run = 0; run < 2; run++) {
+            assertThat(export(1, options).out()).contains("has higher offsets at the target");
+        }
+        admin.deleteConsumerGroups(List.of("busy")).all().get();
 
         export(0, options + " --apply-retention");
 

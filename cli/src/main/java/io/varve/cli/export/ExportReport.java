@@ -3,6 +3,7 @@ package io.varve.cli.export;
 
 import io.varve.cli.shell.Table;
 import io.varve.recovery.export.ExportCut;
+import io.varve.recovery.export.ExportTopic;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
@@ -103,7 +104,7 @@ final class ExportReport {
     /// @param cut what was exported
     /// @param now what this run's command line means in the bucket
     synchronized void finished(
-            ExportCut cut, ExportCut now, long records, Collection<String> losses) {
+            ExportCut cut, ExportTopic now, long records, Collection<String> losses) {
         Long tickMs = cut.tickMs();
         topics.put(
                 cut.topic(),
@@ -123,8 +124,10 @@ final class ExportReport {
                             + ", transactions="
                             + cut.openTransactions());
         }
-        long later = offsetsOf(now) - offsetsOf(cut);
-        if (later > 0) {
+        long later = offsetsOf(now.cut()) - offsetsOf(cut);
+        if (later == 0) {
+            warnings.addAll(now.warnings());
+        } else if (later > 0) {
             warn(
                     "the bucket has gone on since this export began, and the newer records are not exported: topic="
                             + cut.topic()

@@ -305,7 +305,7 @@ final class KafkaExport {
         }
         report.finished(
                 begun.cut(),
-                now.cut(),
+                now,
                 written.records().stream().mapToLong(Long::longValue).sum(),
                 written.lost());
     }

@@ -139,7 +139,7 @@ final class ParquetExport {
             for (ExportTopic topic : topics) {
                 report.finished(
                         Objects.requireNonNull(cuts.get(topic.name())),
-                        topic.cut(),
+                        topic,
                         parts.stream()
                                 .filter(part -> part.topic().equals(topic.name()))
                                 .mapToLong(Part::records)

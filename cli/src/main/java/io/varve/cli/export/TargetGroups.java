@@ -48,9 +48,10 @@ record TargetGroups(KafkaTarget target, ExportReport report) {
                 report.notCommitted(
                         which
                                 + ": the group has higher offsets at the target, and keeps them: "
-                                + ahead);
+                                + ahead
+                                + "; unless it has read these records, delete its offsets there and run the export again");
             }
-            return true;
+            return ahead.isEmpty();
         } catch (CommandFailure e) {
             report.notCommitted(
                     which

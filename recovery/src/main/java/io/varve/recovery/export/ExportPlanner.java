@@ -107,8 +107,14 @@ public final class ExportPlanner {
                             nowMs,
                             cutsOf(source),
                             lost);
+            List<String> warnings = new ArrayList<>(notes);
+            warnings.addAll(LinkWarnings.of(snapshot.metadata().configs(), source.topic()));
             topics.add(
-                    topic(source, cut, groups.getOrDefault(source.topic().id(), Map.of()), notes));
+                    topic(
+                            source,
+                            cut,
+                            groups.getOrDefault(source.topic().id(), Map.of()),
+                            warnings));
         }
         return topics;
     }
