@@ -10,14 +10,14 @@ import java.util.stream.IntStream;
 
 /// The brokers of one cluster, as processes, with one bucket. All are killed when it is closed.
 /// Owner: one thread.
-final class BrokerNodes implements AutoCloseable {
+public final class BrokerNodes implements AutoCloseable {
     private final List<BrokerNode> nodes = new ArrayList<>();
     private String seeds = "";
 
     private BrokerNodes() {}
 
     /// Brokers 1 to `count`, with their data in folders of `folder`; not started.
-    static BrokerNodes in(Path folder, int count) throws IOException {
+    public static BrokerNodes in(Path folder, int count) throws IOException {
         BrokerNodes cluster = new BrokerNodes();
         List<Integer> ports = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -56,7 +56,7 @@ final class BrokerNodes implements AutoCloseable {
     }
 
     /// Starts those that do not run; returns when every one is ready.
-    BrokerNodes start() throws IOException {
+    public BrokerNodes start() throws IOException {
         List<BrokerNode> dead = nodes.stream().filter(node -> !node.alive()).toList();
         for (BrokerNode node : dead) {
             node.spawn();
@@ -67,21 +67,21 @@ final class BrokerNodes implements AutoCloseable {
         return this;
     }
 
-    BrokerNode node(int id) {
+    public BrokerNode node(int id) {
         return nodes.get(id - 1);
     }
 
     /// Where clients connect.
-    String kafka() {
+    public String kafka() {
         return nodes.stream().map(BrokerNode::kafka).collect(Collectors.joining(","));
     }
 
-    String bucketUrl() {
+    public String bucketUrl() {
         return nodes.getFirst().bucketUrl();
     }
 
     /// SIGKILL to each.
-    void kill() {
+    public void kill() {
         nodes.forEach(BrokerNode::kill);
     }
 

@@ -16,20 +16,21 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 
 /// What an operator asks of a cluster, by Kafka's admin client or by our commands. Stateless.
-final class Cluster {
+public final class Cluster {
     private Cluster() {}
 
-    static Admin admin(String bootstrap) {
+    public static Admin admin(String bootstrap) {
         return Admin.create(
                 Map.of("bootstrap.servers", bootstrap, "default.api.timeout.ms", "30000"));
     }
 
-    static void createTopic(String bootstrap, String topic, int partitions) throws Exception {
+    public static void createTopic(String bootstrap, String topic, int partitions)
+            throws Exception {
         createTopic(bootstrap, topic, partitions, Map.of());
     }
 
     /// With the cluster's default replication factor.
-    static void createTopic(
+    public static void createTopic(
             String bootstrap, String topic, int partitions, Map<String, String> configs)
             throws Exception {
         create(
@@ -52,7 +53,7 @@ final class Cluster {
     }
 
     /// One of our commands, which must succeed.
-    static JsonNode json(String... arguments) throws Exception {
+    public static JsonNode json(String... arguments) throws Exception {
         Run run = Run.of(arguments);
         assertThat(run.exitCode())
                 .as(String.join(" ", arguments) + ": " + run.out() + run.err())
@@ -73,7 +74,7 @@ final class Cluster {
     }
 
     /// The same of a cluster of several.
-    static void flush(String bootstrap) throws Exception {
+    public static void flush(String bootstrap) throws Exception {
         var _ = json("archive", "flush", "--bootstrap", bootstrap, "-o", "json");
     }
 }

@@ -18,7 +18,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /// Writes random transactions into all partitions of a topic and remembers what became of each.
 /// Starts anew, as an application does, when its producer fails or, sometimes, in the middle.
-final class TransactionalWriter {
+public final class TransactionalWriter {
     /// Leaves brokers the processor that they need to start.
     private static final int PAUSE_MS_MAX = 400;
 
@@ -40,7 +40,7 @@ final class TransactionalWriter {
     private KafkaProducer<String, String> producer;
     private int restarts;
 
-    TransactionalWriter(String bootstrap, String topic, int partitions, int id, long seed) {
+    public TransactionalWriter(String bootstrap, String topic, int partitions, int id, long seed) {
         this.bootstrap = bootstrap;
         this.topic = topic;
         this.partitions = partitions;
@@ -66,7 +66,7 @@ final class TransactionalWriter {
     }
 
     /// Returns when it has been told to stop, after a last transaction that no fault hits.
-    void write(BooleanSupplier goOn) {
+    public void write(BooleanSupplier goOn) {
         producer = start();
         for (int number = 0; goOn.getAsBoolean(); number++) {
             history.add(write(number, random.nextInt(10)));
