@@ -37,7 +37,7 @@ public final class TopicTraffic implements MetadataListener {
     }
 
     /// A batch is in the log. One that is sent again does not count.
-    void written(Uuid topic, long records, long bytes) {
+    public void written(Uuid topic, long records, long bytes) {
         count(topic, records, bytes, 0);
     }
 

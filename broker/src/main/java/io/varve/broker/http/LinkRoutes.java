@@ -50,7 +50,12 @@ public record LinkRoutes(LinkCalls calls, LinkReports reports) {
     }
 
     /// What is null stays as it is.
-    public record NewSource(@Nullable String from, @Nullable Map<String, String> settings) {
+    ///
+    /// @param acceptLoss aborts the transactions whose lost markers have stopped partitions
+    public record NewSource(
+            @Nullable String from,
+            @Nullable Map<String, String> settings,
+            @Nullable Boolean acceptLoss) {
         @Override
         public String toString() {
             return "NewSource[" + from + "]";
@@ -185,8 +190,16 @@ public record LinkRoutes(LinkCalls calls, LinkReports reports) {
 
     private LinkStatus resume(HttpQuery query) throws LinkRefusal, InterruptedException {
         NewSource wish =
-                query.body().length == 0 ? new NewSource(null, null) : body(query, NewSource.class);
-        return run(query, new LinkCommand.Resume(name(query), wish.from(), wish.settings()));
+                query.body().length == 0
+                        ? new NewSource(null, null, null)
+                        : body(query, NewSource.class);
+        return run(
+                query,
+                new LinkCommand.Resume(
+                        name(query),
+                        wish.from(),
+                        wish.settings(),
+                        Boolean.TRUE.equals(wish.acceptLoss())));
     }
 
     private DeletedLink delete(HttpQuery query) throws LinkRefusal, InterruptedException {

@@ -36,6 +36,7 @@ public record Accident(Kind kind, String message) {
         BATCH_TOO_LARGE(Effect.PASSES),
         NOT_AUTHORIZED(Effect.PASSES),
         LOGIN_REFUSED(Effect.PASSES),
+        KEY_MISSING(Effect.PASSES),
         UNREACHABLE(Effect.PASSES),
         CANNOT_WRITE(Effect.PASSES);
 

@@ -166,14 +166,14 @@ final class FollowedTopics {
                     absent.put(id, sinceNs);
                     if (nowNs - sinceNs >= ABSENT_TO_STOP.toNanos()
                             && !row.reason().startsWith(Accident.Kind.TOPIC_RECREATED.label())) {
-                        reasons.put(id, deleted(link, row));
+                        reasons.put(id, deleted(row));
                     }
                 }
                 case Answer.Found<TopicDescription> found when isSame(row, found.value()) -> {
                     same.put(id, found.value());
                     reasons.put(id, "");
                 }
-                case Answer.Found<TopicDescription> _ -> reasons.put(id, recreated(link, row));
+                case Answer.Found<TopicDescription> _ -> reasons.put(id, recreated(row));
             }
         });
         absentSinceNs = absent;
@@ -211,29 +211,35 @@ final class FollowedTopics {
         return Objects.requireNonNullElse(topic.topicId(), Uuid.ZERO_UUID);
     }
 
-    private static String deleted(LinkRow link, LinkedTopic row) {
+    private static String deleted(LinkedTopic row) {
         return DELETED
                 + ": topic was deleted at the source: topic="
                 + row.sourceTopic()
                 + "; its records are still here. Keep it with "
-                + promoteAsItIs(link, row)
+                + promoteAsItIs(row)
                 + ", or delete it here";
     }
 
-    private static String recreated(LinkRow link, LinkedTopic row) {
+    private static String recreated(LinkedTopic row) {
         return Accident.Kind.TOPIC_RECREATED.label()
                 + ": topic was deleted and created again at the source: topic="
                 + row.sourceTopic()
-                + "; the old records are still here, and the new ones do not follow. To follow the new topic, delete this one here"
+                + "; the old records are still here, and the new ones do not follow. "
+                + waysOn(row);
+    }
+
+    /// For a topic that the source no longer continues.
+    static String waysOn(LinkedTopic row) {
+        return "To follow the source again, delete the topic here"
                 + " (`varve recover run --topic "
                 + row.sourceTopic()
                 + " --as NAME` keeps a copy first). To keep it instead, run "
-                + promoteAsItIs(link, row);
+                + promoteAsItIs(row);
     }
 
-    private static String promoteAsItIs(LinkRow link, LinkedTopic row) {
+    private static String promoteAsItIs(LinkedTopic row) {
         return "`varve link promote "
-                + link.name()
+                + row.link()
                 + " --topic "
                 + row.sourceTopic().replace(".", "[.]")
                 + " --force`";
@@ -266,6 +272,7 @@ final class FollowedTopics {
                 source.settings(
                         topics.stream().map(TopicDescription::name).collect(Collectors.toSet()));
         Map<String, Integer> epochs = source.epochs(topics);
+        Map<String, Set<Integer>> trimmed = source.trimmed(topics);
         List<LinkedTopicChanges.Wanted> piece = new ArrayList<>();
         int partitions = 0;
         for (TopicDescription topic : topics) {
@@ -298,7 +305,8 @@ final class FollowedTopics {
                             idOf(topic),
                             link.promoted() ? State.PROMOTING : State.FOLLOWING,
                             "",
-                            configs);
+                            configs,
+                            trimmed.getOrDefault(topic.name(), Set.of()));
             piece.add(
                     new LinkedTopicChanges.Wanted(
                             row, topic.partitions().size(), configs, baseEpochAbove(epoch)));

@@ -30,7 +30,11 @@ public sealed interface LinkCommand {
     record Pause(String name) implements LinkCommand {}
 
     /// What is null stays as it is.
-    record Resume(String name, @Nullable String from, @Nullable Map<String, String> settings)
+    record Resume(
+            String name,
+            @Nullable String from,
+            @Nullable Map<String, String> settings,
+            boolean acceptLoss)
             implements LinkCommand {
         @Override
         public String toString() {

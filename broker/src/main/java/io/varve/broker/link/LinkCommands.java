@@ -222,9 +222,13 @@ public final class LinkCommands {
         Optional<LinkRow> link = LinkRow.of(parts.metadata().image().configs(), wish.name());
         if (link.isPresent() && (wish.from() != null || wish.settings() != null)) {
             LinkRow.Source next = otherSource(link.get().source(), wish);
-            LinkRefusal.check(parts.links().resume(wish.name(), _ -> next).join());
+            LinkRefusal.check(
+                    parts.links().resume(wish.name(), _ -> next, wish.acceptLoss()).join());
         } else {
-            LinkRefusal.check(parts.links().resume(wish.name(), UnaryOperator.identity()).join());
+            LinkRefusal.check(
+                    parts.links()
+                            .resume(wish.name(), UnaryOperator.identity(), wish.acceptLoss())
+                            .join());
         }
         awaitLook(wish.name());
     }

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.LongBinaryOperator;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.ConfigurationsImage;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Puts the status of a link together from the metadata, the leaders of its partitions, and the
 /// controller. Asks the source nothing. Thread-safe; blocks for some seconds at most.
 public record LinkReports(LinkParts parts, LinkCalls calls) {
-    static final String KEY_MISSING = "key-missing";
+    static final String KEY_MISSING = Accident.Kind.KEY_MISSING.label();
     private static final String EXPIRED = "records-expired";
 
     private static final Duration GAP_ALARM = Duration.ofDays(1);
@@ -133,7 +134,12 @@ public record LinkReports(LinkParts parts, LinkCalls calls) {
                         ? null
                         : total(live, LinkStatus.Topic::lagMs, Math::max),
                 findings.groups(),
-                problems.stream().distinct().limit(LinkFindings.LINES_MAX).toList(),
+                // Old gaps must not crowd out what holds the link up now.
+                problems.stream()
+                        .distinct()
+                        .sorted(Comparator.comparing(each -> each.kind().equals(EXPIRED)))
+                        .limit(LinkFindings.LINES_MAX)
+                        .toList(),
                 notes,
                 waitingFor,
                 topics,
@@ -239,18 +245,27 @@ public record LinkReports(LinkParts parts, LinkCalls calls) {
                                 + String.join(" or ", kept));
     }
 
-    /// One line for each link and kind of problem. They name no topic or group. A gap stays on
-    /// record for good, but is in these lines only for a day.
-    public List<String> troubles(long nowMs) {
+    /// @param problems their kinds. A gap stays on record for good, but counts here only for a day
+    public record Health(LinkStatus status, List<String> problems) {
+        /// They name no topic or group.
+        public Stream<String> lines() {
+            return problems.stream().map(kind -> "link=" + status.name() + ", problem=" + kind);
+        }
+    }
+
+    public List<Health> health(long nowMs) {
         return all().stream()
-                .flatMap(link ->
-                        link.problems().stream()
-                                .map(Problem::kind)
-                                .distinct()
-                                .filter(kind ->
-                                        !kind.equals(EXPIRED)
-                                                || hasGapSince(link, nowMs - GAP_ALARM.toMillis()))
-                                .map(kind -> "link=" + link.name() + ", problem=" + kind))
+                .map(link ->
+                        new Health(
+                                link,
+                                link.problems().stream()
+                                        .map(Problem::kind)
+                                        .distinct()
+                                        .filter(kind ->
+                                                !kind.equals(EXPIRED)
+                                                        || hasGapSince(
+                                                                link, nowMs - GAP_ALARM.toMillis()))
+                                        .toList()))
                 .toList();
     }
 

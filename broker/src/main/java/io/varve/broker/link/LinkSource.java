@@ -89,11 +89,7 @@ final class LinkSource implements AutoCloseable {
         } catch (KafkaException e) {
             throw new Failure(
                     Accident.Kind.UNREACHABLE.label(),
-                    "cannot connect to the source: source="
-                            + bootstrap
-                            + ", error="
-                            + Secrets.UNKNOWN.hide(Causes.of(e))
-                            + "; check the address and the client settings");
+                    SourceClients.cannotConnect(bootstrap, e).message());
         }
     }
 
@@ -148,6 +144,30 @@ final class LinkSource implements AutoCloseable {
 
     /// By topic: the highest leader epoch of its partitions that answer.
     Map<String, Integer> epochs(Collection<TopicDescription> topics) throws InterruptedException {
+        Map<String, Integer> epochs = new HashMap<>();
+        offsets(topics, OffsetSpec.latest())
+                .forEach((partition, end) ->
+                        epochs.merge(
+                                partition.topic(),
+                                Math.max(0, end.leaderEpoch().orElse(0)),
+                                Math::max));
+        return epochs;
+    }
+
+    /// By topic: the partitions that are known to begin above offset 0.
+    Map<String, Set<Integer>> trimmed(Collection<TopicDescription> topics)
+            throws InterruptedException {
+        return offsets(topics, OffsetSpec.earliest()).entrySet().stream()
+                .filter(start -> start.getValue().offset() > 0)
+                .map(Map.Entry::getKey)
+                .collect(
+                        Collectors.groupingBy(
+                                TopicPartition::topic,
+                                Collectors.mapping(TopicPartition::partition, Collectors.toSet())));
+    }
+
+    private Map<TopicPartition, ListOffsetsResult.ListOffsetsResultInfo> offsets(
+            Collection<TopicDescription> topics, OffsetSpec which) throws InterruptedException {
         Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
         topics.forEach(topic ->
                 topic.partitions().stream()
@@ -155,20 +175,17 @@ final class LinkSource implements AutoCloseable {
                         .forEach(each ->
                                 asked.put(
                                         new TopicPartition(topic.name(), each.partition()),
-                                        OffsetSpec.latest())));
+                                        which)));
         ListOffsetsResult result =
                 admin.listOffsets(asked, new ListOffsetsOptions().timeoutMs(TIMEOUT_MS));
-        Map<String, Integer> epochs = new HashMap<>();
+        Map<TopicPartition, ListOffsetsResult.ListOffsetsResultInfo> offsets = new HashMap<>();
         for (TopicPartition partition : asked.keySet()) {
             if (answer(result.partitionResult(partition), "partition " + partition, "Describe")
                     instanceof Answer.Found<ListOffsetsResult.ListOffsetsResultInfo> found) {
-                epochs.merge(
-                        partition.topic(),
-                        Math.max(0, found.value().leaderEpoch().orElse(0)),
-                        Math::max);
+                offsets.put(partition, found.value());
             }
         }
-        return epochs;
+        return offsets;
     }
 
     /// Those that the user may describe.

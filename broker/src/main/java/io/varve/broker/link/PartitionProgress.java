@@ -11,12 +11,11 @@ import org.jspecify.annotations.Nullable;
 /// @param topicId of our topic, as Kafka prints ids
 /// @param endOffset our high watermark; null when no leader answered
 /// @param sourceEndOffset the source's high watermark when it was last seen
-/// @param seenAgoMs how long ago that was
 /// @param lagRecords offsets between the two ends; null when the source was not seen lately
 /// @param lagMs how old the copy is: it has all that the source had this long ago
 /// @param openTransactions of the source's producers, at our end
 /// @param confirmed the source was asked for its end after the call began, and its log is known to
-///   continue ours. Only a fresh call confirms
+///   continue ours. Only a fresh call waits for that
 /// @param accident what holds the partition up now
 /// @param gaps the newest ranges that expired at the source before they were fetched
 /// @param missedOffsets of all such ranges
@@ -25,8 +24,6 @@ public record PartitionProgress(
         int partition,
         @Nullable Long endOffset,
         @Nullable Long sourceEndOffset,
-        @Nullable Long sourceStableOffset,
-        @Nullable Long seenAgoMs,
         @Nullable Long lagRecords,
         @Nullable Long lagMs,
         int openTransactions,
@@ -39,8 +36,6 @@ public record PartitionProgress(
         return new PartitionProgress(
                 id.topicId().toString(),
                 id.partition(),
-                null,
-                null,
                 null,
                 null,
                 null,
@@ -59,8 +54,6 @@ public record PartitionProgress(
                 partition,
                 endOffset,
                 sourceEndOffset,
-                sourceStableOffset,
-                seenAgoMs,
                 lagRecords,
                 lagMs,
                 openTransactions,

@@ -43,6 +43,8 @@ public final class MemoryBudget {
         JOURNALS(5, 4 * MIB, 1024 * MIB),
         /// What the archiver's jobs are reading from the bucket.
         ARCHIVER(4, 4 * MIB, 256 * MIB),
+        /// Answers from the sources of links that are not applied yet. Less than a shard's queue.
+        LINKS(4, 4 * MIB, 48 * MIB),
         /// Tables of keys of partitions that are being compacted.
         COMPACTION(5, 4 * MIB, 256 * MIB);
 

@@ -133,7 +133,8 @@ public record LinkChanges(Controller controller) {
     /// Also has stopped partitions checked again.
     ///
     /// @param source replaces the link's
-    public CompletableFuture<ApiError> resume(String name, UnaryOperator<LinkRow.Source> source) {
+    public CompletableFuture<ApiError> resume(
+            String name, UnaryOperator<LinkRow.Source> source, boolean acceptLoss) {
         return change(
                 name,
                 (image, link) -> {
@@ -146,8 +147,8 @@ public record LinkChanges(Controller controller) {
                                     link.withPaused(false)
                                             .withSource(source.apply(link.source()))
                                             .records(image.configs()));
-                    topics.forEach(
-                            id -> records.addAll(LinkAccidents.resumed(image.configs(), id)));
+                    topics.forEach(id ->
+                            records.addAll(LinkAccidents.resumed(image.configs(), id, acceptLoss)));
                     return new Plan<>(records, ApiError.NONE);
                 });
     }
@@ -231,7 +232,7 @@ public record LinkChanges(Controller controller) {
         return topics.entrySet().stream()
                 .filter(topic ->
                         topic.getValue().state() == State.STOPPED
-                                || !LinkAccidents.resumed(image.configs(), topic.getKey())
+                                || !LinkAccidents.resumed(image.configs(), topic.getKey(), false)
                                         .isEmpty())
                 .map(topic -> topic.getValue().sourceTopic())
                 .sorted()

@@ -4,6 +4,8 @@ package io.varve.broker.metadata;
 import io.varve.broker.config.BrokerConfig;
 import io.varve.broker.config.DynamicDefaults;
 import io.varve.broker.config.TopicConfigs;
+import io.varve.manifest.PartitionId;
+import io.varve.manifest.metadata.LinkAccidents;
 import io.varve.manifest.metadata.LinkLeftovers;
 import io.varve.manifest.metadata.LinkRow;
 import io.varve.manifest.metadata.LinkedTopic;
@@ -278,6 +280,25 @@ public final class LinkedTopicChanges {
                                                             .record(id));
                                         }
                                     }));
+                    return new Plan<>(records, ApiError.NONE);
+                },
+                Function.identity());
+    }
+
+    /// Adds to the accidents of partitions that are still linked.
+    public CompletableFuture<ApiError> record(Map<PartitionId, LinkAccidents> news) {
+        return controller.change(
+                image -> {
+                    List<ApiMessageAndVersion> records = new ArrayList<>();
+                    news.forEach((id, added) -> {
+                        LinkAccidents all = LinkAccidents.of(image.configs(), id);
+                        for (LinkAccidents.Gap gap : added.gaps()) {
+                            all = all.with(gap);
+                        }
+                        if (LinkedTopic.isLinked(image.configs(), id.topicId())) {
+                            records.add(added.stop().map(all::with).orElse(all).record(id));
+                        }
+                    });
                     return new Plan<>(records, ApiError.NONE);
                 },
                 Function.identity());

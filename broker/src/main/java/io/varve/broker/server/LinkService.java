@@ -4,12 +4,16 @@ package io.varve.broker.server;
 import io.varve.archiver.StepResult;
 import io.varve.broker.http.LinkRoutes;
 import io.varve.broker.http.Route;
+import io.varve.broker.link.AccidentCalls;
+import io.varve.broker.link.FetchParts;
 import io.varve.broker.link.LinkCalls;
 import io.varve.broker.link.LinkCommands;
+import io.varve.broker.link.LinkFetchers;
 import io.varve.broker.link.LinkGroupCalls;
 import io.varve.broker.link.LinkJobs;
 import io.varve.broker.link.LinkParts;
 import io.varve.broker.link.LinkReports;
+import io.varve.broker.metrics.LinkMetrics;
 import io.varve.broker.peers.ShardLeaders;
 import io.varve.broker.raft.PeerHandler;
 import io.varve.manifest.metadata.LinkRow;
@@ -19,8 +23,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Keeps the keys of links on every broker, runs their jobs on the controller, and answers
-/// operators. The leaders of the partitions fetch the records. Thread-safe.
+/// Runs links: their keys and fetchers on every broker, their jobs on the controller, and the
+/// answers to operators. Thread-safe.
 final class LinkService implements Service {
     private static final long TEND_MS = 500;
     private static final Duration TROUBLES = Duration.ofSeconds(3);
@@ -31,6 +35,9 @@ final class LinkService implements Service {
     private final LinkJobs jobs;
     private final LinkCalls calls;
     private final LinkReports reports;
+    private final AccidentCalls accidents;
+    private final LinkFetchers fetchers;
+    private final LinkMetrics metrics = new LinkMetrics();
 
     LinkService(BrokerParts broker) {
         basics = broker.basics();
@@ -62,6 +69,26 @@ final class LinkService implements Service {
                         jobs,
                         basics.background);
         reports = new LinkReports(parts, calls);
+        accidents = new AccidentCalls(control.controller, control.link);
+        var logs =
+                new FetchParts.Logs(
+                        storage.shards.dataShards(),
+                        storage.reader,
+                        storage.policies::rules,
+                        storage.pressure,
+                        broker.front().traffic);
+        fetchers =
+                new LinkFetchers(
+                        new FetchParts(
+                                storage.metadata,
+                                logs,
+                                control.linkKeys,
+                                accidents,
+                                basics.clock,
+                                System::nanoTime),
+                        basics.memory,
+                        basics.background);
+        basics.metrics.registry().getPrometheusRegistry().register(metrics);
     }
 
     @Override
@@ -69,6 +96,8 @@ final class LinkService implements Service {
         Map<String, PeerHandler> all = new HashMap<>(calls.handlers());
         all.putAll(parts.keys().handlers());
         all.putAll(parts.groups().handlers());
+        all.putAll(accidents.handlers());
+        all.putAll(parts.progress().serve(fetchers));
         return all;
     }
 
@@ -82,21 +111,22 @@ final class LinkService implements Service {
     public void start(BackgroundLoops loops) {
         if (!basics.surroundings.isCopy()) {
             loops.step("links", this::tend);
-            loops.every(
-                    "link-health",
-                    TROUBLES,
-                    () ->
-                            control.linkTroubles =
-                                    control.controller.active()
-                                            ? reports.troubles(basics.clock.millis())
-                                            : List.of());
+            loops.every("link-health", TROUBLES, this::checkHealth);
         }
+    }
+
+    private void checkHealth() {
+        List<LinkReports.Health> links =
+                control.controller.active() ? reports.health(basics.clock.millis()) : List.of();
+        control.linkTroubles = links.stream().flatMap(LinkReports.Health::lines).toList();
+        metrics.set(links);
     }
 
     private StepResult tend() {
         try {
             if (basics.notReady().isEmpty()) {
                 List<LinkRow> links = LinkRow.all(parts.metadata().image().configs());
+                fetchers.tend(links);
                 parts.keys().tend(links);
                 jobs.tend(links);
             }
@@ -109,5 +139,6 @@ final class LinkService implements Service {
     @Override
     public void close() {
         jobs.close();
+        fetchers.close();
     }
 }

@@ -10,6 +10,7 @@ import io.varve.manifest.PartitionId;
 import io.varve.manifest.batch.BatchHeader;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.record.internal.RecordBatch;
 
 /// Cuts consecutive batches of a link into appends that each fit one slice of a frame. Batches that
 /// lie next to each other in memory are not copied. Used once. Owner: the caller's thread.
@@ -21,6 +22,8 @@ final class LinkRequests {
     private final List<AppendRequest> requests = new ArrayList<>();
     private final List<BatchHeader> batches = new ArrayList<>();
     private int bytes;
+    private long records;
+    private long lastTimestampMs = RecordBatch.NO_TIMESTAMP;
 
     LinkRequests(PartitionId id, AppendRules rules) {
         this.id = id;
@@ -49,6 +52,16 @@ final class LinkRequests {
         }
         batches.add(batch);
         bytes += batch.sizeInBytes();
+        records += batch.isControl() ? 0 : batch.recordCount();
+        lastTimestampMs = batch.maxTimestampMs();
+    }
+
+    long records() {
+        return records;
+    }
+
+    long lastTimestampMs() {
+        return lastTimestampMs;
     }
 
     private void cut() {

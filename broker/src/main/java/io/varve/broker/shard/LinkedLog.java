@@ -64,15 +64,14 @@ public final class LinkedLog {
     public sealed interface Step {
         /// The batches are on their way; there may be none.
         ///
-        /// @param converted how many batches of Kafka's formats 0 and 1 were rewritten
-        /// @param taken completes when the buffer belongs to the caller again
+        /// @param lastTimestampMs of the last batch; negative if it has none
         /// @param done completes when all is applied, or with the first refusal. MESSAGE_TOO_LARGE
         ///   (above `message.max.bytes.limit`) and POLICY_VIOLATION (the link has ended) will not
         ///   go away
         record Sent(
                 int bytes,
-                int converted,
-                CompletableFuture<Void> taken,
+                long records,
+                long lastTimestampMs,
                 CompletableFuture<Optional<AppendOutcome.Refused>> done)
                 implements Step {}
 
@@ -119,7 +118,7 @@ public final class LinkedLog {
     /// Takes the answer to a fetch at [#endOffset], or at the source's log start if that is higher.
     /// Offsets that it passes over become a gap. An empty partition begins where the source does.
     ///
-    /// @param fetched may be empty, and may end within a batch. Kept until `taken`; leader epochs
+    /// @param fetched may be empty, and may end within a batch. Kept until `done`; leader epochs
     ///   that are missing or go back are overwritten in it
     public Step append(ByteBuffer fetched, Source source) {
         Step.Stopped known = stopped;
@@ -178,10 +177,7 @@ public final class LinkedLog {
                     requests);
         }
         transactions.checkAtEnd(endOffset, source);
-        return submit(
-                requests.finish(),
-                fetched.converted(),
-                isFirst ? Math.min(source.logStart(), endOffset) : 0);
+        return submit(requests, isFirst ? Math.min(source.logStart(), endOffset) : 0);
     }
 
     /// Compaction may have joined offsets on both sides of the end into one empty batch.
@@ -271,7 +267,8 @@ public final class LinkedLog {
     }
 
     /// @param logStart where the partition begins once these are applied; 0 to leave it
-    private Step submit(List<AppendRequest> requests, int converted, long logStart) {
+    private Step submit(LinkRequests batches, long logStart) {
+        List<AppendRequest> requests = batches.finish();
         List<AppendTicket> tickets = requests.isEmpty() ? List.of() : shard.append(requests);
         acceptsLostMarkers &= tickets.isEmpty();
         CompletableFuture<Optional<AppendOutcome.Refused>> done =
@@ -297,11 +294,9 @@ public final class LinkedLog {
                                             .thenApply(_ -> refused));
         }
         return new Step.Sent(
-                requests.stream().mapToInt(AppendRequest::sizeInBytes).sum(), converted,
-                CompletableFuture.allOf(
-                                tickets.stream()
-                                        .map(AppendTicket::assigned)
-                                        .toArray(CompletableFuture<?>[]::new)),
-                        done);
+                requests.stream().mapToInt(AppendRequest::sizeInBytes).sum(),
+                batches.records(),
+                batches.lastTimestampMs(),
+                done);
     }
 }

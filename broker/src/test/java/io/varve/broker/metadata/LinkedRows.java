@@ -10,6 +10,7 @@ import io.varve.manifest.state.PartitionState.ManifestRef;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.requests.ApiError;
@@ -59,7 +60,14 @@ public final class LinkedRows {
                 controller,
                 _ ->
                         List.of(
-                                new LinkedTopic("prod", name, Uuid.ZERO_UUID, state, "", Map.of())
+                                new LinkedTopic(
+                                                "prod",
+                                                name,
+                                                Uuid.ZERO_UUID,
+                                                state,
+                                                "",
+                                                Map.of(),
+                                                Set.of())
                                         .record(id)));
     }
 

@@ -48,11 +48,19 @@ final class LinkResume implements Callable<Integer> {
                     "a client.properties with TLS and the login for the source; the stores that it names are read here")
     private @Nullable Path fromConfig;
 
+    @Option(
+            names = "--accept-loss",
+            description =
+                    "where status says marker-lost, abort that transaction here, although the source may have committed it")
+    private boolean acceptLoss;
+
     @Override
     public Integer call() throws CommandFailure {
         Map<String, String> settings =
                 fromConfig == null ? null : LinkText.settings(fromConfig, output);
-        LinkStatus link = new Links(cluster).resume(name, new LinkRoutes.NewSource(from, settings));
+        LinkStatus link =
+                new Links(cluster)
+                        .resume(name, new LinkRoutes.NewSource(from, settings, acceptLoss));
         output.print(link, "resumed " + LinkText.status(link));
         return ExitCode.DONE;
     }

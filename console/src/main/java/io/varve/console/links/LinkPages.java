@@ -48,7 +48,7 @@ public final class LinkPages {
                                         links(visit)
                                                 .resume(
                                                         visit.variable(0),
-                                                        new LinkRoutes.NewSource(null, null)),
+                                                        new LinkRoutes.NewSource(null, null, null)),
                                         "The link goes on.")),
                 site.form(
                         one + "/promote",

@@ -9,6 +9,7 @@ import io.varve.manifest.whole.JsonFields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.ConfigurationsImage;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
@@ -19,16 +20,20 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 /// @param stop why nothing more is fetched
 /// @param gaps the newest [#GAPS_MAX] ranges that expired before they were fetched, oldest first
 /// @param missedOffsets of all such ranges
-public record LinkAccidents(Optional<Stop> stop, List<Gap> gaps, long missedOffsets) {
+/// @param acceptedAt the end of the copy at which an operator accepted the loss of markers
+public record LinkAccidents(
+        Optional<Stop> stop, List<Gap> gaps, long missedOffsets, OptionalLong acceptedAt) {
 
-    public static final LinkAccidents NONE = new LinkAccidents(Optional.empty(), List.of(), 0);
+    public static final LinkAccidents NONE =
+            new LinkAccidents(Optional.empty(), List.of(), 0, OptionalLong.empty());
 
     public static final int GAPS_MAX = 16;
 
     private static final ConfigRows ROWS = new ConfigRows("link-accidents");
 
     /// @param message what happened, where, and what to do
-    public record Stop(String kind, String message) {}
+    /// @param endOffset of the copy
+    public record Stop(String kind, String message, long endOffset) {}
 
     /// The offsets `[baseOffset, endOffset)`.
     public record Gap(long baseOffset, long endOffset, long noticedMs) {
@@ -53,15 +58,19 @@ public record LinkAccidents(Optional<Stop> stop, List<Gap> gaps, long missedOffs
 
     /// The first stop stays.
     public LinkAccidents with(Stop next) {
-        return stop.isPresent() ? this : new LinkAccidents(Optional.of(next), gaps, missedOffsets);
+        return stop.isPresent()
+                ? this
+                : new LinkAccidents(Optional.of(next), gaps, missedOffsets, acceptedAt);
     }
 
     /// Offsets that are on record already do not count again.
     public LinkAccidents with(Gap next) {
         List<Gap> all = new ArrayList<>(gaps);
         long base = next.baseOffset();
-        long known = all.isEmpty() ? Long.MIN_VALUE : all.getLast().endOffset();
-        if (next.endOffset() <= known && base >= all.getLast().baseOffset()) {
+        if (gaps.stream()
+                .anyMatch(gap ->
+                        gap.baseOffset() <= next.baseOffset()
+                                && next.endOffset() <= gap.endOffset())) {
             return this;
         }
         long missed = missedOffsets + next.endOffset() - base;
@@ -77,7 +86,10 @@ public record LinkAccidents(Optional<Stop> stop, List<Gap> gaps, long missedOffs
         }
         all.add(new Gap(base, end, next.noticedMs()));
         return new LinkAccidents(
-                stop, all.subList(Math.max(0, all.size() - GAPS_MAX), all.size()), missed);
+                stop,
+                all.subList(Math.max(0, all.size() - GAPS_MAX), all.size()),
+                missed,
+                acceptedAt);
     }
 
     public static LinkAccidents of(ConfigurationsImage configs, PartitionId id) {
@@ -90,13 +102,22 @@ public record LinkAccidents(Optional<Stop> stop, List<Gap> gaps, long missedOffs
     }
 
     /// The records that let the stopped partitions of a topic be checked again.
-    public static List<ApiMessageAndVersion> resumed(ConfigurationsImage configs, Uuid topicId) {
+    ///
+    /// @param acceptLoss transactions whose markers are lost where they stopped are then aborted
+    public static List<ApiMessageAndVersion> resumed(
+            ConfigurationsImage configs, Uuid topicId, boolean acceptLoss) {
         List<ApiMessageAndVersion> records = new ArrayList<>();
         for (PartitionId id : partitions(configs, topicId)) {
             LinkAccidents before = of(configs, id);
             if (before.stop.isPresent()) {
                 records.add(
-                        new LinkAccidents(Optional.empty(), before.gaps, before.missedOffsets)
+                        new LinkAccidents(
+                                        Optional.empty(),
+                                        before.gaps,
+                                        before.missedOffsets,
+                                        acceptLoss
+                                                ? OptionalLong.of(before.stop.get().endOffset())
+                                                : before.acceptedAt)
                                 .record(id));
             }
         }
@@ -125,7 +146,11 @@ public record LinkAccidents(Optional<Stop> stop, List<Gap> gaps, long missedOffs
     public String toJson() {
         ObjectNode row = JsonDocument.node();
         stop.ifPresent(each ->
-                row.putObject("stop").put("kind", each.kind()).put("message", each.message()));
+                row.putObject("stop")
+                        .put("kind", each.kind())
+                        .put("message", each.message())
+                        .put("endOffset", each.endOffset()));
+        acceptedAt.ifPresent(end -> row.putObject("accepted").put("endOffset", end));
         ArrayNode list = row.putArray("gaps");
         for (Gap gap : gaps) {
             list.addObject()
@@ -142,7 +167,12 @@ public record LinkAccidents(Optional<Stop> stop, List<Gap> gaps, long missedOffs
         return in.finish(() ->
                 new LinkAccidents(
                         in.optionalInner(
-                                "stop", each -> new Stop(each.text("kind"), each.text("message"))),
+                                "stop",
+                                each ->
+                                        new Stop(
+                                                each.text("kind"),
+                                                each.text("message"),
+                                                each.i64("endOffset"))),
                         in.list(
                                 "gaps",
                                 each ->
@@ -150,6 +180,8 @@ public record LinkAccidents(Optional<Stop> stop, List<Gap> gaps, long missedOffs
                                                 each.i64("baseOffset"),
                                                 each.i64("endOffset"),
                                                 each.i64("noticedMs"))),
-                        in.i64("missedOffsets")));
+                        in.i64("missedOffsets"),
+                        in.optionalInner("accepted", each -> OptionalLong.of(each.i64("endOffset")))
+                                .orElse(OptionalLong.empty())));
     }
 }

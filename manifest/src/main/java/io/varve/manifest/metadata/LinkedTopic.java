@@ -5,11 +5,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.manifest.whole.JsonDocument;
 import io.varve.manifest.whole.JsonFields;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.ConfigurationsImage;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
@@ -27,13 +31,16 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 /// @param sourceId the topic's id at the source; zero where the source has no topic ids
 /// @param reason why it is stopped; empty otherwise
 /// @param settings as the link last wrote them; a setting that differs now was changed here
+/// @param trimmed the partitions that began above offset 0 at the source when the topic was linked;
+///   in the others, a later beginning is a gap
 public record LinkedTopic(
         String link,
         String sourceTopic,
         Uuid sourceId,
         State state,
         String reason,
-        Map<String, String> settings) {
+        Map<String, String> settings,
+        Set<Integer> trimmed) {
     private static final ConfigRows ROWS = new ConfigRows("linked-topics");
 
     /// The topic is read-only in each state.
@@ -53,14 +60,15 @@ public record LinkedTopic(
 
     public LinkedTopic {
         settings = Map.copyOf(settings);
+        trimmed = Set.copyOf(trimmed);
     }
 
     public LinkedTopic in(State next, String why) {
-        return new LinkedTopic(link, sourceTopic, sourceId, next, why, settings);
+        return new LinkedTopic(link, sourceTopic, sourceId, next, why, settings, trimmed);
     }
 
     public LinkedTopic withSettings(Map<String, String> next) {
-        return new LinkedTopic(link, sourceTopic, sourceId, state, reason, next);
+        return new LinkedTopic(link, sourceTopic, sourceId, state, reason, next, trimmed);
     }
 
     /// Parses nothing, so it suits the write path.
@@ -113,7 +121,10 @@ public record LinkedTopic(
                         .put("state", state.name())
                         .put("reason", reason);
         new TreeMap<>(settings).forEach(row.putObject("settings")::put);
-        return JsonDocument.compact(row);
+        BitSet bits = new BitSet();
+        trimmed.forEach(bits::set);
+        return JsonDocument.compact(
+                row.put("trimmed", Base64.getEncoder().encodeToString(bits.toByteArray())));
     }
 
     /// @throws io.varve.manifest.CorruptObjectException the text is no such row
@@ -126,6 +137,9 @@ public record LinkedTopic(
                         Uuid.fromString(in.text("sourceId")),
                         State.valueOf(in.text("state")),
                         in.text("reason"),
-                        in.texts("settings")));
+                        in.texts("settings"),
+                        BitSet.valueOf(Base64.getDecoder().decode(in.text("trimmed"))).stream()
+                                .boxed()
+                                .collect(Collectors.toSet())));
     }
 }

@@ -3,6 +3,7 @@ package io.varve.manifest.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.manifest.PartitionId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.image.ConfigurationsImage;
@@ -56,14 +59,23 @@ class LinkRowTest {
                         new Uuid(0, 7),
                         LinkedTopic.State.FOLLOWING,
                         "",
-                        Map.of("retention.ms", "-1"));
+                        Map.of("retention.ms", "-1"),
+                        Set.of(0, 9));
+        var partition = new PartitionId(TOPIC, 1);
+        var accidents =
+                new LinkAccidents(
+                        Optional.of(new LinkAccidents.Stop("LOG_TRUNCATED", "why", 90)),
+                        List.of(new LinkAccidents.Gap(10, 30, 1000)),
+                        20,
+                        OptionalLong.of(10));
         List<ApiMessageAndVersion> records =
                 new ArrayList<>(LINK.records(ConfigurationsImage.EMPTY));
         records.addAll(
                 List.of(
                         topic.record(TOPIC),
                         LinkLeftovers.TOPICS.added("prod", "payments"),
-                        LinkLeftovers.GROUPS.added("prod", "billing")));
+                        LinkLeftovers.GROUPS.added("prod", "billing"),
+                        accidents.record(partition)));
 
         ConfigurationsImage configs = apply(records);
 
@@ -81,6 +93,7 @@ class LinkRowTest {
                         Files.readAllLines(Path.of("src/test/resources/golden/v1/links.txt")));
         assertThat(LinkRow.all(configs)).containsExactly(LINK);
         assertThat(LinkedTopic.of(configs, TOPIC)).contains(topic);
+        assertThat(LinkAccidents.of(configs, partition)).isEqualTo(accidents);
         assertThat(LinkLeftovers.TOPICS.of(configs, "prod")).containsExactly("payments");
         assertThat(LinkLeftovers.TOPICS.of(configs, "pro")).isEmpty();
     }
