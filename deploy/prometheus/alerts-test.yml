@@ -274,6 +274,30 @@ tests:
         exp_samples:
           - { value: 1, labels: 'ALERTS{alertname="VarveRehearsalFailed",alertstate="firing",severity="critical",job="varve"}' }
 
+  - name: VarveLinkHasProblem
+    interval: 1m
+    input_series:
+      - { series: 'varve_link_problems{job="varve",instance="a",link="l"}', values: 0 1x20 }
+      - { series: 'varve_ready{job="varve",instance="b"}', values: 1x30 }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 5m, exp_samples: [] }
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 6m
+        exp_samples:
+          - { value: 1, labels: 'ALERTS{alertname="VarveLinkHasProblem",alertstate="firing",severity="critical",job="varve",link="l"}' }
+
+  - name: VarveLinkFallsBehind
+    interval: 1m
+    input_series:
+      - { series: 'varve_link_lag_seconds{job="varve",instance="a",link="l"}', values: 300 301x20 }
+      - { series: 'varve_ready{job="varve",instance="b"}', values: 1x30 }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 15m, exp_samples: [] }
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 16m
+        exp_samples:
+          - { value: 1, labels: 'ALERTS{alertname="VarveLinkFallsBehind",alertstate="firing",severity="warning",job="varve",link="l"}' }
+
   - name: VarveGroupFallsBehind
     interval: 1m
     input_series:

@@ -190,6 +190,25 @@ groups:
           remedy: "Set rehearse.cron on all brokers. `varve recover rehearse --bucket URL` tries it now."
           docs: docs/recovery.md#on-a-schedule
 
+  - name: varve-links
+    rules:
+      - alert: VarveLinkHasProblem
+        expr: max by (job, namespace, link) (varve_link_problems) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "Link {{ $labels.link }} does not copy all that its source has."
+          remedy: "`varve link status` names each problem, and what to do."
+          docs: docs/migration.md#problems
+      - alert: VarveLinkFallsBehind
+        expr: max by (job, namespace, link) (varve_link_lag_seconds) > 300
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "Link {{ $labels.link }} is {{ $value | humanizeDuration }} behind."
+          remedy: "`varve link status` shows the topics, and whether the link is paused. Keep the source's retention above the lag."
+          docs: docs/migration.md#lag
+
   - name: varve-groups
     rules:
       - alert: VarveGroupFallsBehind

@@ -35,15 +35,15 @@ public final class LinkMetrics implements MultiCollector {
                         .help("1 while the link is paused");
         var problems =
                 GaugeSnapshot.builder()
-                        .name("varve_link_problem")
-                        .help("1 for each kind of problem that the link has");
+                        .name("varve_link_problems")
+                        .help("kinds of problems that the link has");
         for (LinkReports.Health health : links) {
             LinkStatus link = health.status();
             Labels labels = Labels.of("link", link.name());
             add(records, labels, link.lagRecords(), 1);
             add(seconds, labels, link.lagMs(), 1e3);
             add(paused, labels, link.state() == LinkStatus.State.paused ? 1L : 0L, 1);
-            health.problems().forEach(kind -> add(problems, labels.add("kind", kind), 1L, 1));
+            add(problems, labels, (long) health.problems().size(), 1);
         }
         return new MetricSnapshots(
                 records.build(), seconds.build(), paused.build(), problems.build());

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.broker.http.LagRoutes;
+import io.varve.broker.metadata.LinkChanges;
 import io.varve.broker.security.CertificateAuthority.Issued;
 import io.varve.broker.security.TestCertificates;
+import io.varve.manifest.metadata.LinkRow;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -69,6 +72,7 @@ final class MetricsPageTest {
             subscribeToClients(running);
             use(running);
             commitAnOffset(running);
+            addPausedLink(running);
 
             String metrics = scrape(running);
             assertThat(families(metrics)).isEqualTo(namesOnPage());
@@ -156,6 +160,20 @@ final class MetricsPageTest {
                     .get();
         }
         Awaitility.await().until(() -> get(running, LagRoutes.GROUPS).contains("\"records\":9"));
+    }
+
+    private static void addPausedLink(RunningBroker running) {
+        var source =
+                new LinkRow.Source(running.broker.kafka(), "other", Map.of(), Optional.empty());
+        var options = new LinkRow.Options(List.of(), List.of(), false, false, Map.of());
+        assertThat(
+                        new LinkChanges(running.controller())
+                                .create(new LinkRow("prod", source, options, true, false))
+                                .join()
+                                .isSuccess())
+                .isTrue();
+        Awaitility.await()
+                .until(() -> scrape(running).contains("varve_link_paused{link=\"prod\"} 1.0"));
     }
 
     private static AlterConfigOp set(String name, String value) {

@@ -51,10 +51,22 @@ class MonitoringTest {
                         folder.resolve("broker/keystore.pem").toString());
         try (var broker = new OneBroker(folder, settings);
                 var prometheus = new Prometheus(folder, broker.http());
+                var source = new OneBroker(folder.resolve("source"), Map.of());
                 var traffic = new Traffic(broker.kafka())) {
+            Tools.out(
+                    Run.of(
+                            "link",
+                            "create",
+                            "prod",
+                            "--from",
+                            source.kafka(),
+                            "--bootstrap",
+                            broker.kafka()));
             prometheus.awaitSamples();
 
             requireData(prometheus, traffic, true);
+            await().atMost(Tools.LIMIT)
+                    .until(() -> !prometheus.query("varve_link_problems").isEmpty());
             for (JsonNode rule : AlertRulesTest.rules()) {
                 requireMetricsAndLabels(rule, prometheus);
             }
