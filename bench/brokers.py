@@ -53,6 +53,14 @@ def free_memory_bytes() -> int:
     return int(re.findall(r"MemAvailable: *(\d+)", pathlib.Path("/proc/meminfo").read_text())[0]) * 1024
 
 
+def cpu_s(processes) -> float:
+    total = 0
+    for process in processes:
+        fields = pathlib.Path(f"/proc/{process.pid}/stat").read_text().rpartition(")")[2].split()
+        total += int(fields[11]) + int(fields[12])
+    return total / os.sysconf("SC_CLK_TCK")
+
+
 def kafka_jars():
     """Kafka's broker as it is released, and the test jar with its local tiered storage, fetched once."""
     libs = HOME / "libs"
@@ -205,11 +213,7 @@ class Cluster:
                 process.wait()
 
     def cpu_s(self):
-        total = 0
-        for process in self.processes:
-            fields = pathlib.Path(f"/proc/{process.pid}/stat").read_text().rpartition(")")[2].split()
-            total += int(fields[11]) + int(fields[12])
-        return total / os.sysconf("SC_CLK_TCK")
+        return cpu_s(self.processes)
 
     def metric(self, name):
         """Of Varve, summed over all shards and brokers."""

@@ -13,7 +13,7 @@ from rows import BEFORE, VARVE, Goal, Row, all_rows
 
 # Beside these every ratio has a goal: to be on Varve's side.
 TO_BEAT = (BEFORE, TIERED, TIERED_FLUSHING)
-HIGHER_IS_BETTER = ("MB/s", "of parallel gets", "/ near")
+HIGHER_IS_BETTER = ("MB/s", "of parallel gets", "/ near", "rate / consumer's", "rate / MirrorMaker's")
 
 
 @dataclass

@@ -8,6 +8,7 @@ from functools import partial
 
 import acks
 import far
+import links
 import living
 import loads
 import pages
@@ -124,6 +125,13 @@ def when_named() -> dict[str, Row]:
     }
 
 
+def link_row(sizes: Sizes, with_mirror: bool) -> Row:
+    race = links.Race(sizes, with_mirror)
+    beside_mirror = [Goal("rate / MirrorMaker's", ">= 1"), Goal("CPU / MirrorMaker's with its target", "<= 0.5"), Goal("CPU / MirrorMaker's alone")]
+    return Row("a link catches up", Brokers(1, race.prepare, living.SETTINGS, race.surroundings, "link"), race.round,
+               [Goal("rate / consumer's", ">= 0.8"), *(beside_mirror if with_mirror else [])], only_when_named=True)
+
+
 def all_rows(sizes: Sizes = Sizes()) -> dict[str, Row]:
     """In the order in which they run on their brokers."""
-    return beside_kafka(sizes) | when_named()
+    return beside_kafka(sizes) | when_named() | {"link": link_row(sizes, with_mirror=True), "link-alone": link_row(sizes, with_mirror=False)}

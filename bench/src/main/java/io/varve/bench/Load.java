@@ -51,6 +51,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 /// trickle   to= topic= rate= bytes= seconds=         with a group's consumer; three answers
 /// tiered    to= topic= partitions=                   how far Kafka has copied its segments
 /// consume   to= topic= partitions= records=          from the first record on
+/// trim      to= topic= partitions=                   deletes all records
+/// arrival   to= topic= partitions= records=          waits for so many more; two answers
 /// readers   to= topic= clients= seconds=             many, of the first records, which must be 1 KB each
 /// slow      to= topic= clients= records= seconds=    consumers of 200 KB a second, spread over partition 0
 /// both      as produce, with partitions=, and a consumer at the end of the topic
@@ -99,6 +101,8 @@ public final class Load {
             case "tiered" ->
                     TieredOffsets.of(client(Map.of()), text("topic"), number("partitions"));
             case "consume" -> consume();
+            case "trim" -> backlog().trim();
+            case "arrival" -> backlog().arrival(number("records"), System.out::println);
             case "readers" -> readers();
             case "slow" -> slow();
             case "both" -> both();
@@ -124,6 +128,10 @@ public final class Load {
             case "cold" -> ColdReads.round(text("bucket"), text("topic"), number("parallel"));
             default -> throw new IllegalArgumentException("unknown command: " + command);
         };
+    }
+
+    private Backlog backlog() {
+        return new Backlog(client(Map.of()), text("topic"), number("partitions"));
     }
 
     private HeldAcks held() {
