@@ -141,7 +141,7 @@ class Race:
             figures["rate / MirrorMaker's"] = figures["link MB/s"] / figures["MirrorMaker MB/s"]
             figures["CPU / MirrorMaker's with its target"] = figures["link CPU s/GB"] / figures["MirrorMaker CPU s/GB"]
             figures["CPU / MirrorMaker's alone"] = figures["link CPU s/GB"] / figures["MirrorMaker alone CPU s/GB"]
-        return figures
+        return figures | {"GB": records * RECORD / GB}
 
     def catch_up(self, clients: Clients, source: Cluster, target: Cluster, copier: Link | MirrorMaker) -> Figures:
         """The rate counts until the last record can be read, and the costs until the archive is drained."""
