@@ -3,6 +3,7 @@
 @param Frame frame
 @param TopicPage.Page page
 @template.topics.frame(frame = frame, heading = page.heading(), tab = "overview", undo = page.undo(), content = @`
+  @if(page.mount() != null)@template.topics.mount(page.mount())@endif
   @template.topics.figures(frame, page.heading())
   <section class="card">
     <header>

@@ -24,7 +24,10 @@ import io.varve.cli.recover.RecoverCommand;
 import io.varve.cli.server.DevCommand;
 import io.varve.cli.server.ServerCommand;
 import io.varve.cli.token.TokenCommand;
+import io.varve.cli.topic.MountCommand;
+import io.varve.cli.topic.MountsCommand;
 import io.varve.cli.topic.TopicCommand;
+import io.varve.cli.topic.UnmountCommand;
 import io.varve.cli.transaction.TransactionCommand;
 import io.varve.cli.user.UserCommand;
 import java.util.List;
@@ -75,6 +78,9 @@ final class Varve implements Runnable {
                     RecoverCommand.class,
                     ExportCommand.class,
                     LinkCommand.class,
+                    MountCommand.class,
+                    MountsCommand.class,
+                    UnmountCommand.class,
                     AuditCommand.class,
                     ConsoleCommand.class,
                     DoctorCommand.class,

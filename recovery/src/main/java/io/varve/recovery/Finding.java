@@ -89,6 +89,7 @@ public record Finding(
                 "the shards are restored to different moments: after the restore, compare the last records of these partitions and the producer's group offsets before the application goes on"),
         MISSING_VERSION(
                 "check that the restore is complete until a time that you can accept; a replica or a backup may still have these versions"),
+        MOUNTED_TOPIC("nothing to do here: audit and rehearse its writer's bucket"),
         FOREIGN_OBJECT("nothing to do: Varve ignores it"),
         VERSION_TOO_NEW("use the version of Varve that wrote it, or a later one");
 

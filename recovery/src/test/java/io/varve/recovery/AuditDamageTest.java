@@ -476,6 +476,7 @@ class AuditDamageTest {
                         Kind.TWO_GENERATIONS,
                         Kind.MISSING_CHECKPOINT,
                         Kind.MISSING_VERSION,
+                        Kind.MOUNTED_TOPIC,
                         Kind.DOOMED_OVERDUE,
                         Kind.RETENTION_OVERDUE));
         tried.addAll( // only the plan of a restore reports these

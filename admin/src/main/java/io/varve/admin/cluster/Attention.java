@@ -300,6 +300,13 @@ public final class Attention {
     }
 
     private void topics() {
+        if (!survey.mountProblems().isEmpty()) {
+            warning(
+                    Subject.topics,
+                    "a mount does not follow its writer",
+                    survey.mountProblems(),
+                    "`varve mounts` says what has happened, and what to do");
+        }
         List<String> paused =
                 survey.details().values().stream()
                         .flatMap(details -> details.pausedTopics().stream())

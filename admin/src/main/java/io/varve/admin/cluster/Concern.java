@@ -24,6 +24,7 @@ public record Concern(
         brokers,
         bucket,
         recovery,
+        topics,
         groups,
         links
     }

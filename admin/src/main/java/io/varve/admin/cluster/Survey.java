@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -109,6 +110,16 @@ public record Survey(ClusterState state, SortedMap<Integer, BrokerReport> report
                 .toList();
     }
 
+    /// One line for each mounted topic that does not follow its writer.
+    public List<String> mountProblems() {
+        return details().values().stream()
+                .map(BrokerReport.Details::mountProblems)
+                .filter(Objects::nonNull)
+                .flatMap(List::stream)
+                .distinct()
+                .toList();
+    }
+
     /// Each shard as its leader has it.
     public List<ShardStatus> archives() {
         return reports.values().stream()
@@ -136,6 +147,10 @@ public record Survey(ClusterState state, SortedMap<Integer, BrokerReport> report
                                 .flatMap(report -> report.failingJobs().stream())
                                 .toList(),
                         held)
+                .with(
+                        mountProblems().stream()
+                                .map(line -> "mount does not follow its writer: " + line)
+                                .toList())
                 .with(
                         linkProblems().stream()
                                 .map(line ->

@@ -11,6 +11,7 @@ import io.varve.broker.http.AdminView.PartitionStorage;
 import io.varve.broker.http.AdminView.TopicStorage;
 import io.varve.broker.http.TopicFiguresView;
 import io.varve.broker.http.TopicFiguresView.UndoTimes;
+import io.varve.broker.mount.MountStatus;
 import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,13 +42,15 @@ public record Topics(Cluster cluster) {
     /// @param configs the topic's own
     /// @param warnings settings that do not do what they say: none in this version
     /// @param link the link that it follows; null if there is none, or no HTTP listener answers
+    /// @param mount null if it is not mounted, or no HTTP listener answers
     public record Described(
             String topic,
             String topicId,
             List<Partition> partitions,
             Map<String, String> configs,
             List<String> warnings,
-            @Nullable String link) {}
+            @Nullable String link,
+            @Nullable MountStatus mount) {}
 
     /// @param leader -1 when there is none
     public record Partition(int partition, int leader, List<Integer> replicas, List<Integer> isr) {}
@@ -112,7 +115,8 @@ public record Topics(Cluster cluster) {
                     topic.partitions().stream().map(Topics::partition).toList(),
                     own,
                     List.of(),
-                    new Links(cluster).of(name).orElse(null));
+                    new Links(cluster).of(name).orElse(null),
+                    new Mounts(cluster).ask(name).find().orElse(null));
         }
     }
 

@@ -286,6 +286,7 @@ class OverviewTest {
                         List.of(),
                         certificates,
                         paused,
+                        List.of(),
                         rehearsalFailedAt,
                         List.of()));
     }

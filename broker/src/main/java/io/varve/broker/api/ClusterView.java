@@ -2,6 +2,7 @@
 package io.varve.broker.api;
 
 import io.varve.broker.shard.Shard;
+import io.varve.broker.state.PartitionView;
 import io.varve.manifest.metadata.ShardTable;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -27,4 +28,9 @@ public interface ClusterView {
 
     /// The shard of this number, if it has a replica on this broker.
     Optional<Shard> shard(int number);
+
+    /// A shard's partition as clients see it; empty for a mounted one that cannot be read now.
+    default Optional<PartitionView> served(PartitionView local) {
+        return Optional.of(local);
+    }
 }

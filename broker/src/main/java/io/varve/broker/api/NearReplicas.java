@@ -3,6 +3,7 @@ package io.varve.broker.api;
 
 import io.varve.broker.shard.Shard;
 import io.varve.broker.state.Leadership;
+import io.varve.manifest.metadata.MountRow;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -35,7 +36,7 @@ final class NearReplicas {
         if (!isOn || rack.isEmpty() || isIn(rack, cluster.nodeId())) {
             return OptionalInt.empty();
         }
-        Optional<TopicImage> topic = partitions.topic(id.topic(), id.topicId());
+        Optional<TopicImage> topic = replicated(id);
         PartitionRegistration registration =
                 topic.map(image -> image.partitions().get(id.partition())).orElse(null);
         if (registration == null) {
@@ -60,8 +61,7 @@ final class NearReplicas {
         if (!isOn || rack.isEmpty() || !isIn(rack, cluster.nodeId())) {
             return Optional.empty();
         }
-        return partitions
-                .topic(id.topic(), id.topicId())
+        return replicated(id)
                 .flatMap(topic -> partitions.replica(topic, id.partition()))
                 .filter(here -> !here.view().closed() && follows(here.shard()));
     }
@@ -69,5 +69,12 @@ final class NearReplicas {
     private static boolean follows(Shard shard) {
         return shard.leadership() instanceof Leadership.Elsewhere other
                 && other.nodeId().isPresent();
+    }
+
+    /// Only the leader reads a mounted topic.
+    private Optional<TopicImage> replicated(TopicIdPartition id) {
+        return partitions
+                .topic(id.topic(), id.topicId())
+                .filter(topic -> !MountRow.isMounted(cluster.image().configs(), topic.id()));
     }
 }

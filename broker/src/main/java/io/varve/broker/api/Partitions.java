@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.api;
 
+import io.varve.broker.cold.ForeignPartition;
 import io.varve.broker.metadata.PartitionEpochs;
 import io.varve.broker.metadata.ReadOnlyTopics;
 import io.varve.broker.shard.Shard;
 import io.varve.broker.state.Leadership;
 import io.varve.broker.state.PartitionView;
 import io.varve.manifest.PartitionId;
+import io.varve.manifest.metadata.MountPlace;
 import io.varve.manifest.metadata.ShardDirectories;
 import io.varve.manifest.metadata.ShardRow;
 import java.util.Optional;
@@ -53,6 +55,41 @@ final class Partitions {
     }
 
     PartitionPlace place(TopicImage topic, int partition) {
+        MountPlace mount =
+                MountPlace.of(
+                                cluster.image().configs(),
+                                new PartitionId(topic.id(), Math.max(0, partition)))
+                        .orElse(null);
+        PartitionPlace place = inShard(topic, partition);
+        return mount == null ? place : mounted(place, mount);
+    }
+
+    /// A mounted partition that cannot be read has no leader, so clients wait and keep their
+    /// positions.
+    private PartitionPlace mounted(PartitionPlace place, MountPlace mount) {
+        return switch (place) {
+            case PartitionPlace.Here here ->
+                    cluster.served(here.view())
+                            .filter(ForeignPartition.class::isInstance)
+                            .<PartitionPlace>map(
+                                    view -> new PartitionPlace.Here(here.shard(), view))
+                            .orElseGet(() ->
+                                    new PartitionPlace.Elsewhere(
+                                            OptionalInt.empty(),
+                                            OptionalInt.of(
+                                                    here.view().leaderEpoch()
+                                                            + mount.epochShift())));
+            case PartitionPlace.Elsewhere other ->
+                    new PartitionPlace.Elsewhere(
+                            mount.stopped() ? OptionalInt.empty() : other.leader(),
+                            other.leaderEpoch().stream()
+                                    .map(epoch -> epoch + mount.epochShift())
+                                    .findFirst());
+            case PartitionPlace.Unknown _ -> place;
+        };
+    }
+
+    private PartitionPlace inShard(TopicImage topic, int partition) {
         PartitionRegistration registration = topic.partitions().get(partition);
         if (registration == null) {
             return new PartitionPlace.Unknown(Errors.UNKNOWN_TOPIC_OR_PARTITION);

@@ -5,6 +5,7 @@ import io.varve.broker.api.ClusterView;
 import io.varve.broker.metadata.ClusterMetadata;
 import io.varve.broker.shard.Shard;
 import io.varve.broker.state.Leadership;
+import io.varve.broker.state.PartitionView;
 import io.varve.manifest.metadata.ShardTable;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -40,5 +41,10 @@ public record NodeCluster(int nodeId, String clusterId, ClusterMetadata metadata
     @Override
     public Optional<Shard> shard(int number) {
         return here.shard(number);
+    }
+
+    @Override
+    public Optional<PartitionView> served(PartitionView local) {
+        return metadata.mounted().served(local);
     }
 }

@@ -9,6 +9,7 @@ import io.varve.broker.http.RebuildView.RefusedException;
 import io.varve.broker.metadata.Controller;
 import io.varve.broker.metadata.RebuildChanges;
 import io.varve.broker.peers.ControllerLink;
+import io.varve.broker.peers.PeerJson;
 import io.varve.broker.peers.PeerView;
 import io.varve.broker.raft.PeerClient;
 import io.varve.broker.raft.PeerHandler;

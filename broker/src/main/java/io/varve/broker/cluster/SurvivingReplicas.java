@@ -3,6 +3,7 @@ package io.varve.broker.cluster;
 
 import io.varve.broker.config.HostPort;
 import io.varve.broker.http.AdminView.UnavailableException;
+import io.varve.broker.peers.PeerJson;
 import io.varve.broker.peers.PeerView;
 import io.varve.broker.peers.ShardCalls;
 import io.varve.broker.raft.PeerClient;

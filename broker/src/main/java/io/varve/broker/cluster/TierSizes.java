@@ -3,10 +3,12 @@ package io.varve.broker.cluster;
 
 import io.varve.archiver.ShardArchiver;
 import io.varve.broker.api.TrafficMeter.Flow;
+import io.varve.broker.cold.ForeignPartition;
 import io.varve.broker.http.TopicFiguresView.LedFigures;
 import io.varve.broker.http.TopicFiguresView.PartitionTiers;
 import io.varve.broker.log.HotRange;
 import io.varve.broker.log.ShardLog;
+import io.varve.broker.metadata.MountedViews;
 import io.varve.broker.state.Leadership;
 import io.varve.broker.state.PartitionView;
 import io.varve.manifest.PartitionId;
@@ -25,9 +27,11 @@ import org.jspecify.annotations.Nullable;
 /// asked. Thread-safe.
 public final class TierSizes {
     private final List<ShardRuntime> shards;
+    private final MountedViews mounted;
 
     /// @param shards a live view
-    public TierSizes(List<ShardRuntime> shards) {
+    public TierSizes(List<ShardRuntime> shards, MountedViews mounted) {
+        this.mounted = mounted;
         this.shards = shards;
     }
 
@@ -65,7 +69,7 @@ public final class TierSizes {
                     && shard.shard().leadership() instanceof Leadership.Ready) {
                 for (PartitionView view : shard.shard().partitions()) {
                     if (wanted.test(view.id())) {
-                        action.accept(shard, view);
+                        mounted.served(view).ifPresent(served -> action.accept(shard, served));
                     }
                 }
             }
@@ -111,7 +115,7 @@ public final class TierSizes {
     /// is in no segment unless it is full.
     private static @Nullable Long bucketBytes(ShardRuntime shard, PartitionView view) {
         long archivedEnd = view.archivedEnd();
-        if (view.logStart() >= view.highWatermark()) {
+        if (view.logStart() >= view.highWatermark() || view instanceof ForeignPartition) {
             return 0L;
         }
         ShardArchiver archiver = archiver(shard).orElse(null);

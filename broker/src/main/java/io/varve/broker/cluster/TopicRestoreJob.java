@@ -170,7 +170,8 @@ public record TopicRestoreJob(
                                                     each.manifest(),
                                                     each.epochs()))
                                     .toList(),
-                            RetentionGuards.of(source, from.settings(), from.topic())));
+                            RetentionGuards.of(source, from.settings(), from.topic()),
+                            Optional.of(topic.fromId())));
         }
         return new TopicsToRestore(
                 run, topics, replaced(), TopicRestoreView.JSON.writeValueAsString(outcome));

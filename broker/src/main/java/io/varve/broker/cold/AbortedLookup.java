@@ -31,7 +31,7 @@ final class AbortedLookup {
         Set<AbortedTxn> found = new LinkedHashSet<>();
         long at = from;
         while (at < Math.min(to, manifest.get().archivedEnd())) {
-            Optional<SegmentRun> rows = source.rows(manifest.get(), at);
+            Optional<SegmentRun> rows = source.rows(partition, manifest.get(), at);
             if (rows.isEmpty()) {
                 return Optional.empty();
             }
@@ -57,7 +57,7 @@ final class AbortedLookup {
             Set<AbortedTxn> found)
             throws ObjectStoreException {
         for (SegmentEntry entry : rows.entriesIn(from, to)) {
-            PackRef pack = PackRef.of(manifest, entry);
+            PackRef pack = PackRef.of(manifest, entry).readBy(partition);
             Optional<PackIndex> index = source.pack(pack);
             if (index.isEmpty()) {
                 return false;

@@ -8,11 +8,12 @@ import io.varve.manifest.pack.PackSection;
 /// @param position of its first byte in the object
 record BlockKey(String object, long position, int length) {
     static BlockKey whole(PackRef pack) {
-        return new BlockKey(pack.key(), 0, Math.toIntExact(pack.bytes()));
+        return new BlockKey(pack.cacheKey(), 0, Math.toIntExact(pack.bytes()));
     }
 
     static BlockKey chunk(PackRef pack, PackSection section, int chunk) {
-        return new BlockKey(pack.key(), positionOf(section, chunk), section.chunkLength(chunk));
+        return new BlockKey(
+                pack.cacheKey(), positionOf(section, chunk), section.chunkLength(chunk));
     }
 
     /// What is fetched and written to disk as one to get at a chunk: the chunk, or the whole of a

@@ -303,11 +303,17 @@ final class ChunkFetches {
 
     private ObjectSlice get(PackRef pack, long position, int length, Room room)
             throws ObjectStoreException {
+        ForeignShard foreign = pack.foreign();
         Semaphore slots = room.isAhead() ? aheadRequests : requests;
+        if (foreign != null) {
+            slots = room.isAhead() ? foreign.aheadRequests : foreign.requests;
+        }
         slots.acquireUninterruptibly();
         try {
             long sentNs = nanos.getAsLong();
-            ObjectSlice slice = store.get(pack.key(), ByteRange.span(position, length));
+            ObjectSlice slice =
+                    (foreign == null ? store : foreign.store)
+                            .get(pack.key(), ByteRange.span(position, length));
             latencyNs.accumulateAndGet(
                     nanos.getAsLong() - sentNs,
                     (average, took) -> average == 0 ? took : average + (took - average) / 8);

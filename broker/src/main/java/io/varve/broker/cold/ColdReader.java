@@ -9,11 +9,13 @@ import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.partition.PartitionManifest;
 import io.varve.objectstore.ObjectStoreException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
 
 /// Reads a partition from the bucket: segments below archivedEnd, journals above. What is cached is
 /// answered at once, from local disk at most; else the work goes to a thread of its own, and the
@@ -47,7 +49,9 @@ public final class ColdReader {
         this.counters = counters;
     }
 
-    private record Asked(PartitionId partition, long offset, int bytesMax) {}
+    /// @param pinned a read of an earlier state of a mounted partition is another read
+    private record Asked(
+            PartitionId partition, @Nullable PartitionView pinned, long offset, int bytesMax) {}
 
     /// Something that is read, from either source.
     @FunctionalInterface
@@ -69,7 +73,9 @@ public final class ColdReader {
     /// @param offset at least logStart, below the high watermark
     /// @param maxBytes of all batches, but the first one comes in any case; no more than 4 MiB
     ///   count
-    public CompletableFuture<ColdRead> read(PartitionView partition, long offset, int maxBytes) {
+    public CompletableFuture<ColdRead> read(PartitionView view, long offset, int maxBytes) {
+        PartitionView pinned = view instanceof ForeignPartition mounted ? mounted.pinned() : null;
+        PartitionView partition = Objects.requireNonNullElse(pinned, view);
         counters.reads.increment();
         int bytesMax = Math.clamp(maxBytes, 0, ColdLimits.READ_BYTES_MAX);
         Attempt<ColdRead> attempt =
@@ -83,7 +89,7 @@ public final class ColdReader {
         if (here.isPresent()) {
             return CompletableFuture.completedFuture(here.get());
         }
-        Asked asked = new Asked(partition.id(), offset, bytesMax);
+        Asked asked = new Asked(partition.id(), pinned, offset, bytesMax);
         CompletableFuture<ColdRead> outcome = new CompletableFuture<>();
         CompletableFuture<ColdRead> other = underWay.putIfAbsent(asked, outcome);
         if (other != null) {

@@ -17,7 +17,8 @@ interface ColdSource {
     Optional<PartitionManifest> manifest(PartitionView partition) throws ObjectStoreException;
 
     /// The rows of a manifest that tell about an offset: of a page, or its own.
-    Optional<SegmentRun> rows(PartitionManifest manifest, long offset) throws ObjectStoreException;
+    Optional<SegmentRun> rows(PartitionView partition, PartitionManifest manifest, long offset)
+            throws ObjectStoreException;
 
     /// The shard's journals, with all tails read, or as many as are enough to find an offset.
     Optional<JournalIndex> journals(
@@ -46,14 +47,15 @@ interface ColdSource {
         }
 
         @Override
-        public Optional<SegmentRun> rows(PartitionManifest manifest, long offset) {
-            return manifests.cachedRows(manifest, offset);
+        public Optional<SegmentRun> rows(
+                PartitionView partition, PartitionManifest manifest, long offset) {
+            return manifests.cachedRows(partition, manifest, offset);
         }
 
         @Override
         public Optional<JournalIndex> journals(
                 PartitionView partition, long offset, Predicate<JournalIndex> enough) {
-            return Optional.of(shards.of(partition.shard()))
+            return Optional.of(shards.of(partition))
                     .filter(journals -> journals.isRead() || enough.test(journals));
         }
 
@@ -87,16 +89,17 @@ interface ColdSource {
         }
 
         @Override
-        public Optional<SegmentRun> rows(PartitionManifest manifest, long offset)
+        public Optional<SegmentRun> rows(
+                PartitionView partition, PartitionManifest manifest, long offset)
                 throws ObjectStoreException {
-            return Optional.of(manifests.loadRows(manifest, offset));
+            return Optional.of(manifests.loadRows(partition, manifest, offset));
         }
 
         @Override
         public Optional<JournalIndex> journals(
                 PartitionView partition, long offset, Predicate<JournalIndex> enough)
                 throws ObjectStoreException {
-            JournalIndex journals = shards.of(partition.shard());
+            JournalIndex journals = shards.of(partition);
             journals.read(partition, offset, enough);
             return Optional.of(journals);
         }

@@ -107,6 +107,11 @@ public final class ColdTier {
         return journals.of(shard);
     }
 
+    /// Makes a shard of another cluster's bucket readable.
+    public ForeignShard foreign(ObjectStore store, ShardId shard) {
+        return journals.foreign(store, shard);
+    }
+
     /// A shard left this broker.
     public void forget(ShardId shard) {
         journals.forget(shard);

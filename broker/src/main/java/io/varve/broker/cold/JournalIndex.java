@@ -29,6 +29,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Which journals of one shard (and roll-ups, also of older generations) hold which offsets. Knows
 /// what the newest checkpoint names: what is newer is on local disk. The tails of named journals
@@ -38,6 +39,7 @@ import java.util.stream.Stream;
 /// Thread-safe.
 public final class JournalIndex {
     private final ShardId shard;
+    private final @Nullable ForeignShard foreign;
     private final PackIndexCache packs;
     private final Executor threads;
     private final Semaphore tails = new Semaphore(ColdLimits.TAILS_MAX);
@@ -58,8 +60,10 @@ public final class JournalIndex {
     /// Guarded by lock.
     private final Map<PartitionId, JournalPieces> pieces = new HashMap<>();
 
-    JournalIndex(ShardId shard, PackIndexCache packs, Executor threads) {
+    JournalIndex(
+            ShardId shard, @Nullable ForeignShard foreign, PackIndexCache packs, Executor threads) {
         this.shard = shard;
+        this.foreign = foreign;
         this.packs = packs;
         this.threads = threads;
     }
@@ -97,6 +101,19 @@ public final class JournalIndex {
         }
     }
 
+    /// Takes in a journal after the newest checkpoint, for a shard that is not on local disk.
+    public void followed(JournalRef journal, PackIndex index) {
+        lock.lock();
+        try {
+            if (known.putIfAbsent(journal.key(), journal) == null) {
+                unread.put(journal.key(), journal);
+            }
+            add(journal, index);
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private boolean isOwn(String key) {
         return switch (BucketKeys.parse(key)) {
             case ObjectName.Journal journal -> journal.shard().equals(shard);
@@ -115,7 +132,8 @@ public final class JournalIndex {
 
     private void add(JournalRef journal, PackIndex index) {
         JournalPieces.Journal named =
-                new JournalPieces.Journal(PackRef.of(journal), generationOf(journal.key()));
+                new JournalPieces.Journal(
+                        PackRef.of(journal, foreign), generationOf(journal.key()));
         lock.lock();
         try {
             unreadable.remove(journal.key());
@@ -153,7 +171,7 @@ public final class JournalIndex {
             throws ObjectStoreException {
         Set<String> tried = new HashSet<>();
         while (!enough.test(this)) {
-            Search search = search(partition.id(), offset, tried);
+            Search search = search(partition.storedId(), offset, tried);
             List<JournalRef> left = search.journals();
             if (left.isEmpty()) {
                 return;
@@ -228,7 +246,7 @@ public final class JournalIndex {
         tails.acquireUninterruptibly();
         try {
             if (isUnread(journal)) {
-                add(journal, packs.load(PackRef.of(journal), withRecords));
+                add(journal, packs.load(PackRef.of(journal, foreign), withRecords));
             }
             reads.remove(journal.key(), read);
             read.complete(true);

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.cold;
 
+import io.varve.broker.state.PartitionView;
 import io.varve.manifest.ShardId;
+import io.varve.objectstore.ObjectStore;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
@@ -17,7 +19,17 @@ final class JournalIndexes {
     }
 
     JournalIndex of(ShardId shard) {
-        return byShard.computeIfAbsent(shard, id -> new JournalIndex(id, packs, threads));
+        return byShard.computeIfAbsent(shard, id -> new JournalIndex(id, null, packs, threads));
+    }
+
+    JournalIndex of(PartitionView partition) {
+        return partition instanceof ForeignPartition mounted
+                ? mounted.objects().journals()
+                : of(partition.shard());
+    }
+
+    ForeignShard foreign(ObjectStore store, ShardId shard) {
+        return new ForeignShard(store, shard, packs, threads);
     }
 
     void forget(ShardId shard) {

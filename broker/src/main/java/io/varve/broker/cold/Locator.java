@@ -50,7 +50,7 @@ final class Locator {
                             + manifest.logStart(),
                     null);
         }
-        Optional<SegmentRun> rows = source.rows(manifest, offset);
+        Optional<SegmentRun> rows = source.rows(partition, manifest, offset);
         if (rows.isEmpty()) {
             return Optional.empty();
         }
@@ -71,7 +71,7 @@ final class Locator {
             }
             return Optional.of(new Place.Hole(Math.min(rows.get().endOffset(), archivedEnd)));
         }
-        PackRef pack = PackRef.of(manifest, entry.get());
+        PackRef pack = PackRef.of(manifest, entry.get()).readBy(partition);
         Optional<PackIndex> index = source.pack(pack);
         return index.isEmpty()
                 ? Optional.empty()
@@ -97,7 +97,7 @@ final class Locator {
         }
         long end = offset;
         while (end < archivedEnd) {
-            Optional<SegmentRun> rows = source.rows(manifest, end);
+            Optional<SegmentRun> rows = source.rows(partition, manifest, end);
             if (rows.isEmpty()) {
                 return Optional.empty();
             } else if (rows.get().compactedEnd() <= end) {
@@ -117,20 +117,20 @@ final class Locator {
                         partition,
                         offset,
                         journals ->
-                                journals.pieceAt(partition.id(), offset, generation, olderEnd)
+                                journals.pieceAt(partition.storedId(), offset, generation, olderEnd)
                                         .isPresent());
         if (found.isEmpty()) {
             return Optional.empty();
         }
         JournalIndex journals = found.get();
         Optional<JournalPieces.Piece> piece =
-                journals.pieceAt(partition.id(), offset, generation, olderEnd);
+                journals.pieceAt(partition.storedId(), offset, generation, olderEnd);
         if (piece.isEmpty()) {
             journals.checkReadable();
             return Optional.of(
                     new Place.Hole(holeEnd(journals, partition, offset, generation, olderEnd)));
         }
-        PackRef pack = piece.get().pack();
+        PackRef pack = piece.get().pack().readBy(partition);
         Optional<PackIndex> index = source.journal(partition, pack);
         if (index.isEmpty()) {
             return Optional.empty();
@@ -142,9 +142,10 @@ final class Locator {
                         direct == null
                                 ? pack
                                 : new PackRef(
-                                        section.objectKey(pack.key()),
-                                        direct.bytes(),
-                                        direct.indexCrc()),
+                                                section.objectKey(pack.key()),
+                                                direct.bytes(),
+                                                direct.indexCrc())
+                                        .readBy(partition),
                         section,
                         offset,
                         Math.min(piece.get().endOffset(), partition.highWatermark()),
@@ -161,13 +162,15 @@ final class Locator {
             long olderEnd)
             throws ObjectStoreException {
         long next =
-                journals.nextBase(partition.id(), offset, generation).orElse(partition.hotStart());
+                journals.nextBase(partition.storedId(), offset, generation)
+                        .orElse(partition.hotStart());
         boolean leftOut =
                 offset >= olderEnd
                         && next > offset
-                        && journals.pieceAt(partition.id(), next - 1, generation, olderEnd)
+                        && journals.pieceAt(partition.storedId(), next - 1, generation, olderEnd)
                                 .isEmpty();
-        if (!leftOut) {
+        // A mount has no local disk on which the records could go on.
+        if (!leftOut || partition instanceof ForeignPartition) {
             throw new ObjectStoreException.NotFound(
                     "no journal contains the offset: partition="
                             + partition.id()

@@ -25,22 +25,25 @@ final class ManifestCache {
             Comparator.comparingInt(ManifestRef::generation)
                     .thenComparingLong(ManifestRef::version);
 
-    private record Version(PartitionId partition, ManifestRef ref) {}
+    /// A partition as its bucket names it.
+    private record Stored(
+            ObjectStore store, String cachePrefix, String topicName, PartitionId id) {}
+
+    private record Version(Stored partition, ManifestRef ref) {}
 
     private final ObjectStore store;
-    private final Cache<PartitionId, PartitionManifest> manifests;
+    private final Cache<Stored, PartitionManifest> manifests;
     private final Cache<String, SegmentRun> pages;
     private final Loads<String, SegmentRun> pageLoads = new Loads<>();
     private final Loads<Version, PartitionManifest> loads = new Loads<>();
-    private final Loads<PartitionId, Optional<PartitionManifest>> listings = new Loads<>();
+    private final Loads<Stored, Optional<PartitionManifest>> listings = new Loads<>();
 
     ManifestCache(ObjectStore store, long bytesMax) {
         this.store = store;
         this.manifests =
                 Caffeine.newBuilder()
                         .maximumWeight(bytesMax)
-                        .weigher((PartitionId _, PartitionManifest manifest) ->
-                                estimatedBytes(manifest))
+                        .weigher((Stored _, PartitionManifest manifest) -> estimatedBytes(manifest))
                         .executor(Runnable::run)
                         .build();
         this.pages =
@@ -74,7 +77,7 @@ final class ManifestCache {
 
     /// The manifest that the shard knows, or a newer one, if it is here.
     Optional<PartitionManifest> cached(PartitionView partition) {
-        PartitionManifest here = manifests.getIfPresent(partition.id());
+        PartitionManifest here = manifests.getIfPresent(stored(partition));
         return here != null && AGE.compare(here.ref(), partition.manifest()) >= 0
                 ? Optional.of(here)
                 : Optional.empty();
@@ -97,7 +100,7 @@ final class ManifestCache {
                             + partition.archivedEnd(),
                     null);
         }
-        return loads.get(new Version(partition.id(), ref), () -> read(partition, ref));
+        return loads.get(new Version(stored(partition), ref), () -> read(partition, ref));
     }
 
     private PartitionManifest read(PartitionView partition, ManifestRef ref)
@@ -106,64 +109,83 @@ final class ManifestCache {
         if (arrived.isPresent()) {
             return arrived.get();
         }
+        Stored stored = stored(partition);
         PartitionManifest manifest =
-                ManifestStore.read(store, partition.topicName(), partition.id(), ref);
-        keep(manifest);
+                ManifestStore.read(stored.store(), stored.topicName(), stored.id(), ref);
+        keep(stored, manifest);
         return manifest;
     }
 
     /// The rows that tell about an offset, if they are here.
-    Optional<SegmentRun> cachedRows(PartitionManifest manifest, long offset) {
+    Optional<SegmentRun> cachedRows(
+            PartitionView partition, PartitionManifest manifest, long offset) {
         Optional<PageRef> page = manifest.pageAt(offset);
         return page.isEmpty()
                 ? Optional.of(manifest.inline())
-                : Optional.ofNullable(pages.getIfPresent(key(manifest, page.get())));
+                : Optional.ofNullable(pages.getIfPresent(key(partition, page.get())));
     }
 
-    private static String key(PartitionManifest manifest, PageRef page) {
-        return page.key(manifest.topicName(), manifest.id());
+    private String key(PartitionView partition, PageRef page) {
+        Stored stored = stored(partition);
+        return stored.cachePrefix() + page.key(stored.topicName(), stored.id());
+    }
+
+    private Stored stored(PartitionView partition) {
+        return partition instanceof ForeignPartition mounted
+                ? new Stored(
+                        mounted.objects().store,
+                        mounted.objects().cachePrefix,
+                        mounted.state().topicName(),
+                        mounted.storedId())
+                : new Stored(store, "", partition.topicName(), partition.id());
     }
 
     /// The same, read when they are not here. Blocks.
     ///
     /// @throws ObjectStoreException.NotFound the page is not there (any more)
-    SegmentRun loadRows(PartitionManifest manifest, long offset) throws ObjectStoreException {
-        Optional<SegmentRun> here = cachedRows(manifest, offset);
+    SegmentRun loadRows(PartitionView partition, PartitionManifest manifest, long offset)
+            throws ObjectStoreException {
+        Optional<SegmentRun> here = cachedRows(partition, manifest, offset);
         if (here.isPresent()) {
             return here.get();
         }
         PageRef page = manifest.pageAt(offset).orElseThrow();
         return pageLoads.get(
-                key(manifest, page),
+                key(partition, page),
                 () -> {
                     SegmentRun rows =
-                            ManifestStore.readPage(store, manifest.topicName(), manifest.id(), page)
+                            ManifestStore.readPage(
+                                            stored(partition).store(),
+                                            manifest.topicName(),
+                                            manifest.id(),
+                                            page)
                                     .rows();
-                    pages.put(key(manifest, page), rows);
+                    pages.put(key(partition, page), rows);
                     return rows;
                 });
     }
 
     /// The newest one in the bucket, by a listing. Blocks.
     Optional<PartitionManifest> newest(PartitionView partition) throws ObjectStoreException {
+        Stored stored = stored(partition);
         Optional<PartitionManifest> newest =
                 listings.get(
-                        partition.id(),
+                        stored,
                         () ->
                                 ManifestStore.newest(
-                                        store,
-                                        partition.topicName(),
-                                        partition.id(),
+                                        stored.store(),
+                                        stored.topicName(),
+                                        stored.id(),
                                         partition.shard().generation()));
-        newest.ifPresent(this::keep);
+        newest.ifPresent(manifest -> keep(stored, manifest));
         return newest;
     }
 
-    private void keep(PartitionManifest manifest) {
+    private void keep(Stored partition, PartitionManifest manifest) {
         manifests
                 .asMap()
                 .merge(
-                        manifest.id(),
+                        partition,
                         manifest,
                         (old, read) -> AGE.compare(old.ref(), read.ref()) > 0 ? old : read);
     }

@@ -61,7 +61,7 @@ final class PackIndexCache {
         }
         lock.lock();
         try {
-            return Optional.ofNullable(byUse.get(pack.key()));
+            return Optional.ofNullable(byUse.get(pack.cacheKey()));
         } finally {
             lock.unlock();
         }
@@ -105,7 +105,9 @@ final class PackIndexCache {
     ///   internal topics, which lie next to the index: then its tail is enough
     PackIndex load(PackRef pack, boolean withRecords) throws ObjectStoreException {
         Optional<PackIndex> here = cached(pack);
-        return here.isPresent() ? here.get() : loads.get(pack.key(), () -> read(pack, withRecords));
+        return here.isPresent()
+                ? here.get()
+                : loads.get(pack.cacheKey(), () -> read(pack, withRecords));
     }
 
     private PackIndex read(PackRef pack, boolean withRecords) throws ObjectStoreException {
@@ -128,15 +130,22 @@ final class PackIndexCache {
                             + ", indexCrc="
                             + Integer.toHexString(index.indexCrc()));
         }
-        keep(pack.key(), index);
+        keep(pack.cacheKey(), index);
         return index;
     }
 
     private PackIndex readTail(PackRef pack) throws ObjectStoreException {
+        ForeignShard foreign = pack.foreign();
         if (pack.indexCrc() != null) {
-            return new SlimSections().of(PackReader.openSegment(store, pack.key(), pack.bytes()));
+            return new SlimSections()
+                    .of(
+                            PackReader.openSegment(
+                                    foreign == null ? store : foreign.store,
+                                    pack.key(),
+                                    pack.bytes()));
         }
-        PackTails.Tail tail = journals.open(pack.key(), new SlimSections());
+        PackTails.Tail tail =
+                (foreign == null ? journals : foreign.tails).open(pack.key(), new SlimSections());
         if (tail.index().objectBytes() == pack.bytes()) {
             tail.internal()
                     .forEach((partition, bytes) ->

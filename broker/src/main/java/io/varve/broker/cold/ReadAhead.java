@@ -161,7 +161,7 @@ final class ReadAhead {
             return;
         }
         PartitionManifest manifest = source.manifest(partition).orElseThrow();
-        SegmentRun rows = source.rows(manifest, offset).orElseThrow();
+        SegmentRun rows = source.rows(partition, manifest, offset).orElseThrow();
         long at = offset;
         long left = window;
         for (int objects = 0; left > 0 && objects < ColdLimits.AHEAD_OBJECTS_MAX; objects++) {
@@ -171,7 +171,8 @@ final class ReadAhead {
                     || !PackRef.of(manifest, entry.get()).isSmall()) {
                 return;
             }
-            counters.aheadChunks.add(chunks.ahead(PackRef.of(manifest, entry.get())));
+            counters.aheadChunks.add(
+                    chunks.ahead(PackRef.of(manifest, entry.get()).readBy(partition)));
             left -= entry.get().bytes();
             at = entry.get().endOffset();
         }

@@ -77,7 +77,7 @@ final class TimeLookup {
             }
             passed = page.endOffset();
         }
-        Optional<SegmentRun> rows = source.rows(manifest.get(), passed);
+        Optional<SegmentRun> rows = source.rows(partition, manifest.get(), passed);
         if (rows.isEmpty()) {
             return at;
         }

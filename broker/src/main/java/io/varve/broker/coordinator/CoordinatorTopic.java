@@ -7,6 +7,7 @@ import io.varve.broker.metadata.ClusterMetadata;
 import io.varve.broker.state.Leadership;
 import io.varve.broker.state.ShardListener;
 import io.varve.manifest.PartitionId;
+import io.varve.manifest.metadata.MountRow;
 import io.varve.manifest.metadata.RebuiltPartition;
 import java.util.Map;
 import java.util.Optional;
@@ -77,7 +78,12 @@ public final class CoordinatorTopic<U> implements AutoCloseable {
                 ports,
                 log,
                 new ShareCoordinatorRecordSerde(),
-                new LoweredShares(log, ports.clock(), ports.cut(), ports::rebuilt),
+                new LoweredShares(
+                        log,
+                        ports.clock(),
+                        ports.cut(),
+                        ports::rebuilt,
+                        id -> MountRow.isMounted(ports.metadata().image().configs(), id.topicId())),
                 loadBytes);
     }
 

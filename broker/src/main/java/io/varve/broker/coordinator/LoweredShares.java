@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class LoweredShares implements CommittedLoader.Corrections<CoordinatorRecord> {
     private final CorrectionWriter writer;
     private final InstantSource clock;
+    private final Predicate<PartitionId> isMounted;
     private final Supplier<List<RebuiltPartition>> rebuilt;
     private final Map<PartitionId, Long> ends = new HashMap<>();
     private final ShareCoordinatorRecordSerde serde = new ShareCoordinatorRecordSerde();
@@ -47,7 +49,9 @@ final class LoweredShares implements CommittedLoader.Corrections<CoordinatorReco
             CoordinatorLog log,
             InstantSource clock,
             Optional<Cut> cut,
-            Supplier<List<RebuiltPartition>> rebuilt) {
+            Supplier<List<RebuiltPartition>> rebuilt,
+            Predicate<PartitionId> isMounted) {
+        this.isMounted = isMounted;
         this.rebuilt = rebuilt;
         this.clock = clock;
         writer =
@@ -128,7 +132,10 @@ final class LoweredShares implements CommittedLoader.Corrections<CoordinatorReco
         List<SimpleRecord> corrections = new ArrayList<>();
         states.forEach((key, state) -> {
             Long end = ends.get(key.partition());
-            if (end != null && state.decidedAt() < restoredEnd && state.reach() > end) {
+            if (end != null
+                    && !isMounted.test(key.partition())
+                    && state.decidedAt() < restoredEnd
+                    && state.reach() > end) {
                 corrections.add(correction(key, state, Math.min(state.start(), end)));
             }
         });

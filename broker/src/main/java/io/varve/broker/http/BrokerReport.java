@@ -32,6 +32,7 @@ public record BrokerReport(
     /// @param diskPressure as `varve_disk_pressure_level`
     /// @param partitionsMoving in the whole cluster
     /// @param pausedTopics with `archive.paused`, of those that the user may describe
+    /// @param mountProblems of the same topics; null from a version without mounts
     /// @param rehearsalFailedAt null unless the last rehearsal failed
     /// @param linkProblems only the controller tells them; null from a version without links
     public record Details(
@@ -47,6 +48,7 @@ public record BrokerReport(
             List<MemoryPart> memory,
             List<Certificate> certificates,
             List<String> pausedTopics,
+            @Nullable List<String> mountProblems,
             @Nullable String rehearsalFailedAt,
             @Nullable List<String> linkProblems) {}
 

@@ -223,7 +223,7 @@ public record LinkRoutes(LinkCalls calls, LinkReports reports) {
     }
 
     /// The parser's own message could quote a secret.
-    private static <T> T body(HttpQuery query, Class<T> type) {
+    static <T> T body(HttpQuery query, Class<T> type) {
         String where = "";
         try {
             JsonNode tree = JSON.readTree(query.body());

@@ -83,7 +83,9 @@ public final class LedPositions {
                     shard != null
                                     && leads.computeIfAbsent(
                                             shard.id().shard(), _ -> shard.leadsForSure())
-                            ? shard.partition(position.partition()).orElse(null)
+                            ? shard.partition(position.partition())
+                                    .flatMap(metadata.mounted()::served)
+                                    .orElse(null)
                             : null;
             found.add(
                     partition == null

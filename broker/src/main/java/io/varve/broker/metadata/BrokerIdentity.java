@@ -49,6 +49,7 @@ public record BrokerIdentity(
                 Set.of(
                         ArchiveAckSupport.FEATURE,
                         DirectSegmentSupport.FEATURE,
+                        MountChanges.FEATURE,
                         LinkSupport.FEATURE));
     }
 }

@@ -48,6 +48,7 @@ public final class ClusterMetadata {
 
     private record Waiter(long endOffset, CompletableFuture<MetadataImage> future) {}
 
+    private final MountedViews mounted = new MountedViews(this::image);
     private final ReentrantLock lock = new ReentrantLock();
     private MetadataFold fold = MetadataFold.empty(); // apply thread
     private final List<MetadataListener> listeners = new ArrayList<>(); // under lock
@@ -151,6 +152,10 @@ public final class ClusterMetadata {
         }
     }
 
+    public MountedViews mounted() {
+        return mounted;
+    }
+
     /// The newest image.
     public MetadataImage image() {
         return applied.image();
@@ -233,7 +238,7 @@ public final class ClusterMetadata {
         return topicConfigs(image(), name);
     }
 
-    static Map<String, String> topicConfigs(MetadataImage image, String name) {
+    public static Map<String, String> topicConfigs(MetadataImage image, String name) {
         return Map.copyOf(
                 image.configs()
                         .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, name)));

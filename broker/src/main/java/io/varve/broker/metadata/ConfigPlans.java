@@ -7,6 +7,7 @@ import io.varve.broker.config.ClientMetricsSettings;
 import io.varve.broker.config.DynamicDefaults;
 import io.varve.broker.config.GroupConfigs;
 import io.varve.broker.config.TopicConfigs;
+import io.varve.manifest.metadata.MountRow;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -69,6 +70,13 @@ final class ConfigPlans {
             return error;
         }
         Map<String, String> before = Map.copyOf(image.configs().configMapForResource(resource));
+        if (before.containsKey(MountRow.MARK)) {
+            return new ApiError(
+                    ReadOnlyTopics.ERROR,
+                    "a mounted topic has its writer's settings: topic="
+                            + resource.name()
+                            + "; change them there");
+        }
         Map<String, String> after = new LinkedHashMap<>(change.replacesAll() ? Map.of() : before);
         Set<String> named = new HashSet<>();
         for (ConfigChange.Op op : change.ops()) {

@@ -153,6 +153,9 @@ public final class Controller implements AutoCloseable {
         if (tooOld.isSuccess()) {
             tooOld = LinkSupport.checkBroker(image, broker);
         }
+        if (tooOld.isSuccess()) {
+            tooOld = MountChanges.checkBroker(image, broker);
+        }
         if (tooOld.isFailure()) {
             return new Plan<>(List.of(), Registration.failed(tooOld));
         }
@@ -325,6 +328,10 @@ public final class Controller implements AutoCloseable {
     /// For restored topics; each answers as [#createTopics].
     public RestoreChanges restores() {
         return new RestoreChanges(this, settings, topicPlans, ports.clock());
+    }
+
+    public MountChanges mounts() {
+        return new MountChanges(this, topicPlans);
     }
 
     /// For the topics of links.

@@ -2,6 +2,7 @@
 package io.varve.broker.metadata;
 
 import io.varve.manifest.metadata.LinkedTopic;
+import io.varve.manifest.metadata.MountRow;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
@@ -28,7 +29,14 @@ public final class ReadOnlyTopics {
                                     + linked.link()
                                     + "`");
         }
-        return Optional.empty();
+        return MountRow.of(image.configs(), topic.id())
+                .map(mount ->
+                        "topic is read-only, because it is mounted from another cluster's bucket: topic="
+                                + topic.name()
+                                + "; use the topic "
+                                + mount.topic()
+                                + " of cluster "
+                                + mount.bucket().clusterId());
     }
 
     /// False for a topic that does not exist.

@@ -2,6 +2,7 @@
 package io.varve.broker.metadata;
 
 import io.varve.manifest.metadata.RestoreOutcomes;
+import io.varve.manifest.metadata.RestoredRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -54,6 +55,9 @@ final class RestorePlans {
             now = after(now, step.records());
             step = plans.restore(now, topic, false);
             records.addAll(step.records());
+            topic.from()
+                    .ifPresent(from ->
+                            records.add(RestoredRow.descent(image.configs(), topic.id(), from)));
             results.addAll(step.result());
         }
         all.addAll(results);

@@ -5,6 +5,7 @@ import io.varve.broker.config.BrokerConfig;
 import io.varve.broker.config.TopicConfigs;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.metadata.LinkedTopic;
+import io.varve.manifest.metadata.MountRow;
 import io.varve.manifest.metadata.PartitionMove;
 import io.varve.manifest.metadata.RestoredRow;
 import io.varve.manifest.metadata.RetentionGuard;
@@ -520,6 +521,19 @@ final class TopicPlans {
         return new Plan<>(validateOnly ? List.of() : withShards(placement, records), results);
     }
 
+    /// Gives a mounted topic the partitions that its writer has added.
+    Plan<List<TopicResult>> grow(MetadataImage image, TopicImage topic, int partitions) {
+        List<ApiMessageAndVersion> records = new ArrayList<>();
+        ShardPlacement placement = placement(image);
+        for (int added = topic.partitions().size(); added < partitions; added++) {
+            ShardRow shard = placement.next(factorOf(topic, placement));
+            records.add(partitionRecord(topic.id(), added, shard, fromZero(added, shard)));
+        }
+        return new Plan<>(
+                withShards(placement, records),
+                List.of(TopicResult.done(topic.name(), topic.id())));
+    }
+
     /// New partitions get as many replicas as the topic has, as far as there are brokers.
     private static int factorOf(TopicImage topic, ShardPlacement placement) {
         PartitionRegistration first = topic.partitions().values().iterator().next();
@@ -627,6 +641,7 @@ final class TopicPlans {
                 records.add(Records.of(new RemoveTopicRecord().setTopicId(topic.id())));
                 records.addAll(RestoredRow.forgotten(image.configs(), topic.id()));
                 records.addAll(LinkedTopic.forgotten(image.configs(), topic.id()));
+                records.addAll(MountRow.forgotten(image.configs(), topic.id()));
                 records.addAll(RetentionGuard.forgotten(image.configs(), topic.id()));
                 results.add(TopicResult.done(topic.name(), topic.id()));
             }

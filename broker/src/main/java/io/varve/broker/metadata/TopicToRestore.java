@@ -25,6 +25,7 @@ import org.apache.kafka.common.Uuid;
 /// @param generation for which its manifests were written
 /// @param replicationFactor -1: the broker's default
 /// @param partitions how each one opens, by number
+/// @param from the topic that it is restored from, as `fromTopicId`; older versions name none
 public record TopicToRestore(
         String name,
         Uuid id,
@@ -32,7 +33,8 @@ public record TopicToRestore(
         short replicationFactor,
         Map<String, String> configs,
         List<RestoredRow> partitions,
-        Optional<RetentionGuard> guard) {
+        Optional<RetentionGuard> guard,
+        Optional<Uuid> from) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     public TopicToRestore {
@@ -41,6 +43,18 @@ public record TopicToRestore(
         if (partitions.isEmpty()) {
             throw new IllegalArgumentException("no partitions: topic=" + name);
         }
+    }
+
+    /// One whose origin is not known.
+    public TopicToRestore(
+            String name,
+            Uuid id,
+            int generation,
+            short replicationFactor,
+            Map<String, String> configs,
+            List<RestoredRow> partitions,
+            Optional<RetentionGuard> guard) {
+        this(name, id, generation, replicationFactor, configs, partitions, guard, Optional.empty());
     }
 
     NewTopic asNewTopic() {
@@ -63,6 +77,7 @@ public record TopicToRestore(
         ArrayNode rows = node.putArray("partitions");
         partitions.forEach(row -> rows.add(row.toLine()));
         guard.ifPresent(known -> node.put("retentionGuard", known.toLine()));
+        from.ifPresent(known -> node.put("fromTopicId", known.toString()));
         return node;
     }
 
@@ -97,6 +112,7 @@ public record TopicToRestore(
                 configs,
                 partitions,
                 Optional.ofNullable(node.path("retentionGuard").textValue())
-                        .map(RetentionGuard::fromLine));
+                        .map(RetentionGuard::fromLine),
+                Optional.ofNullable(node.path("fromTopicId").textValue()).map(Uuid::fromString));
     }
 }

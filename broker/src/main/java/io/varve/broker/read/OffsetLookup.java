@@ -42,7 +42,7 @@ public final class OffsetLookup {
         long visibleEnd = PartitionReader.visibleEnd(partition, committedOnly);
         long logStart = partition.logStart();
         if (timestamp == ListOffsetsRequest.LATEST_TIMESTAMP) {
-            return border(visibleEnd, partition.leaderEpoch());
+            return border(visibleEnd, partition.endEpoch());
         } else if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP) {
             return border(logStart, epochAt(partition, logStart));
         } else if (timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
@@ -100,7 +100,7 @@ public final class OffsetLookup {
     /// The next record gets the leader's epoch.
     static int epochAt(PartitionView partition, long offset) {
         if (offset >= partition.highWatermark()) {
-            return partition.leaderEpoch();
+            return partition.endEpoch();
         }
         int epoch = NO_EPOCH;
         for (EpochStart start : partition.epochs()) {

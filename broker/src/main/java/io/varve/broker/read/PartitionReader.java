@@ -5,6 +5,7 @@ import io.varve.broker.cold.ArchivedAborts;
 import io.varve.broker.cold.ColdRead;
 import io.varve.broker.cold.ColdReadException;
 import io.varve.broker.cold.ColdReader;
+import io.varve.broker.cold.ForeignPartition;
 import io.varve.broker.cold.Pace;
 import io.varve.broker.log.DamagedFrameException;
 import io.varve.broker.log.HotLease;
@@ -184,8 +185,7 @@ public final class PartitionReader {
     private CompletableFuture<ReadOutcome> read(Request request, long offset) {
         PartitionView partition = request.partition();
         if (offset < partition.logStart() || offset > partition.appendedEnd()) {
-            return done(
-                    new ReadOutcome.OutOfRange(partition.logStart(), partition.highWatermark()));
+            return done(outOfRange(partition, offset, partition.logStart()));
         } else if (offset >= request.visibleEnd()) {
             return done(new ReadOutcome.AtEnd());
         }
@@ -334,17 +334,32 @@ public final class PartitionReader {
         Throwable cause = cause(failure);
         return switch (cause) {
             case ColdReadException.Gone gone ->
-                    new ReadOutcome.OutOfRange(
-                            gone.logStart(), request.partition().highWatermark());
+                    outOfRange(request.partition(), offset, gone.logStart());
             case ColdReadException.MissingObject _, ColdReadException.CorruptCold _ ->
                     // consumers try the first one again, and throw at the second
                     new ReadOutcome.Failed(
-                            mending.mayComeBack(request.partition(), offset)
+                            mayComeBack(request.partition(), offset, cause)
                                     ? Errors.KAFKA_STORAGE_ERROR
                                     : Errors.CORRUPT_MESSAGE,
                             String.valueOf(cause.getMessage()));
             default -> ReadOutcome.Failed.of(cause);
         };
+    }
+
+    private static ReadOutcome outOfRange(PartitionView partition, long offset, long logStart) {
+        if (offset < logStart && partition instanceof ForeignPartition mounted) {
+            mounted.overtaken(offset, logStart);
+        }
+        return new ReadOutcome.OutOfRange(logStart, partition.highWatermark());
+    }
+
+    /// An object of a mounted topic is also missing while its whole bucket is away.
+    private boolean mayComeBack(PartitionView partition, long offset, Throwable cause) {
+        if (partition instanceof ForeignPartition mounted) {
+            mounted.unreadable(String.valueOf(cause.getMessage()));
+            return cause instanceof ColdReadException.MissingObject;
+        }
+        return mending.mayComeBack(partition, offset);
     }
 
     /// What made a future fail.

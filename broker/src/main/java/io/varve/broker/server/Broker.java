@@ -42,6 +42,7 @@ public final class Broker implements AutoCloseable {
                     TopicRestoreService::new,
                     RestorePointService::new,
                     RehearsalService::new,
+                    MountService::new,
                     LagService::new,
                     LinkService::new,
                     AuditLogService::new,

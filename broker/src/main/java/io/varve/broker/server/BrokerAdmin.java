@@ -12,6 +12,7 @@ import io.varve.broker.cluster.LeaderDuties;
 import io.varve.broker.cluster.ShardArchiving.Running;
 import io.varve.broker.cluster.ShardRuntime;
 import io.varve.broker.cluster.Ticks;
+import io.varve.broker.cold.ForeignPartition;
 import io.varve.broker.http.AdminView;
 import io.varve.broker.http.AdminView.ArchiveStatus;
 import io.varve.broker.http.AdminView.CarriedShards;
@@ -216,8 +217,9 @@ final class BrokerAdmin implements AdminView {
             Map<PartitionId, PartitionArchive> archives =
                     status.map(ShardArchiver.ArchiveStatus::partitions).orElse(List.of()).stream()
                             .collect(Collectors.toMap(PartitionArchive::id, archive -> archive));
-            for (PartitionView view : shard.shard().partitions()) {
-                if (view.id().topicId().equals(image.get().id())) {
+            for (PartitionView local : shard.shard().partitions()) {
+                PartitionView view = metadata.mounted().served(local).orElse(null);
+                if (view != null && view.id().topicId().equals(image.get().id())) {
                     partitions.add(
                             storage(
                                     view,
@@ -233,7 +235,10 @@ final class BrokerAdmin implements AdminView {
     private PartitionStorage storage(
             PartitionView view, Optional<PartitionArchive> archive, long shardLagMs) {
         long highWatermark = view.highWatermark();
-        long journaledEnd = archive.map(PartitionArchive::journaledEnd).orElse(view.archivedEnd());
+        long journaledEnd =
+                view instanceof ForeignPartition
+                        ? highWatermark
+                        : archive.map(PartitionArchive::journaledEnd).orElse(view.archivedEnd());
         long lagRecords = Math.max(0, highWatermark - journaledEnd);
         return new PartitionStorage(
                 view.id().partition(),
@@ -250,7 +255,7 @@ final class BrokerAdmin implements AdminView {
     }
 
     private long coldBytes(PartitionView view) {
-        if (!view.manifest().exists()) {
+        if (!view.manifest().exists() || view instanceof ForeignPartition) {
             return 0;
         }
         try {

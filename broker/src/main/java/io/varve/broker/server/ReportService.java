@@ -114,6 +114,14 @@ final class ReportService implements Service {
                         .filter(topic -> user.may(AclOperation.DESCRIBE, ResourceType.TOPIC, topic))
                         .sorted()
                         .toList(),
+                storage.mounts.get().stream()
+                        .filter(mount ->
+                                user.may(AclOperation.DESCRIBE, ResourceType.TOPIC, mount.topic()))
+                        .flatMap(mount ->
+                                mount.problems().stream()
+                                        .limit(1)
+                                        .map(problem -> mount.topic() + ": " + problem))
+                        .toList(),
                 rehearsalFailedAt(image),
                 parts.control().linkTroubles);
     }

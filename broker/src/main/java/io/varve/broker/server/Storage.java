@@ -25,6 +25,7 @@ import io.varve.broker.log.FrameMemory;
 import io.varve.broker.memory.MemoryBudget.Part;
 import io.varve.broker.metadata.ClusterMetadata;
 import io.varve.broker.metadata.TopicPolicies;
+import io.varve.broker.mount.MountReport;
 import io.varve.broker.network.UnsentMemory;
 import io.varve.broker.raft.PeerClient;
 import io.varve.broker.raft.PeerTls;
@@ -36,6 +37,8 @@ import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.governed.Priority;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +57,10 @@ final class Storage {
     final ShardRuntimes runtimes;
     final PartitionReader reader;
     final DiskPressure pressure;
+
+    /// This broker's part in mounted topics.
+    volatile Supplier<List<MountReport>> mounts = List::of;
+
     private final Basics basics;
 
     Storage(Basics basics, Credentials credentials) throws BrokerStartException, IOException {

@@ -55,7 +55,7 @@ final class TopicFiguresService implements Service {
         traffic = parts.front().traffic;
         policies = parts.storage().policies;
         undeleteMs = basics.config.archive().topicUndeleteMs();
-        sizes = new TierSizes(parts.storage().runtimes.all());
+        sizes = new TierSizes(parts.storage().runtimes.all(), metadata.mounted());
         basics.metrics
                 .registry()
                 .getPrometheusRegistry()

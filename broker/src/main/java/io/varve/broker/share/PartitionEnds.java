@@ -132,7 +132,7 @@ final class PartitionEnds implements PartitionMetadataClient {
         Optional<PartitionView> view =
                 shard == null || !shard.leadsForSure()
                         ? Optional.empty()
-                        : shard.partition(placement.get().id());
+                        : shard.partition(placement.get().id()).flatMap(metadata.mounted()::served);
         ListOffsetsPartitionResponse answer =
                 new ListOffsetsPartitionResponse().setPartitionIndex(partition);
         return view.isEmpty()

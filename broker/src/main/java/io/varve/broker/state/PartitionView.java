@@ -19,6 +19,11 @@ import java.util.Optional;
 public interface PartitionView {
     PartitionId id();
 
+    /// Under which the bucket has its records: the writer's id, if the topic is mounted.
+    default PartitionId storedId() {
+        return id();
+    }
+
     ShardId shard();
 
     /// Everything that is applied, as one value. Costs a copy of the producers' list: not for hot
@@ -92,6 +97,11 @@ public interface PartitionView {
     /// The leader epoch under which the partition is written now: its base epoch plus the newest
     /// term known here.
     int leaderEpoch();
+
+    /// The epoch that a client may later validate a position at the end with.
+    default int endEpoch() {
+        return leaderEpoch();
+    }
 
     /// Leader epochs with their start offsets, by epoch.
     List<EpochStart> epochs();

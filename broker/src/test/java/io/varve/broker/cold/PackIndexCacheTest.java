@@ -49,11 +49,12 @@ class PackIndexCacheTest {
     }
 
     private List<PackRef> journals(int count) throws IOException {
-        JournalIndex told = new JournalIndex(TieredLog.SHARD, cache(0), Runnable::run);
+        JournalIndex told = new JournalIndex(TieredLog.SHARD, null, cache(0), Runnable::run);
         List<PackRef> journals = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             TieredLog.Batch batch = log.appendBatch(1, 10);
-            journals.add(PackRef.of(log.journal(batch.baseOffset(), batch.endOffset(), told)));
+            journals.add(
+                    PackRef.of(log.journal(batch.baseOffset(), batch.endOffset(), told), null));
         }
         return journals;
     }

@@ -125,7 +125,8 @@ final class LoweredSharesTest {
                                 1L << 41,
                                 List.of(),
                                 null)),
-                List::of);
+                List::of,
+                _ -> false);
     }
 
     private boolean correct(LoweredShares lowered) throws InterruptedException {
@@ -174,7 +175,8 @@ final class LoweredSharesTest {
                         log,
                         CLOCK,
                         Optional.empty(),
-                        () -> List.of(new RebuiltPartition(LOST, "orders", 60, 65_536, 0)));
+                        () -> List.of(new RebuiltPartition(LOST, "orders", 60, 65_536, 0)),
+                        _ -> false);
 
         assertThat(correct(lowered)).isTrue();
         assertThat(correct(lowered)).isFalse();

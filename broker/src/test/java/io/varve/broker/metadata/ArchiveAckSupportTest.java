@@ -3,13 +3,18 @@ package io.varve.broker.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.manifest.ShardId;
+import io.varve.manifest.metadata.MountPlace;
+import io.varve.manifest.metadata.MountRow;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/// `archive.before.ack` and direct segments in a rolling upgrade.
+/// `archive.before.ack`, mounts and direct segments in a rolling upgrade.
 class ArchiveAckSupportTest extends ControllerWorld {
     private static final String KEY = "archive.before.ack";
     private static final NewTopic WAITING =
@@ -65,5 +70,28 @@ class ArchiveAckSupportTest extends ControllerWorld {
         assertThat(join(controller.registerBroker(older(broker(2, 2)))).error().error())
                 .isEqualTo(Errors.UNSUPPORTED_VERSION);
         assertThat(metadata.image().cluster().broker(2)).isNull();
+    }
+
+    @Test
+    void mountsAndOlderBrokersExcludeEachOther() {
+        Controller controller = started(1);
+        BrokerIdentity second = broker(2, 2);
+        var mount =
+                new MountChanges.Mount(
+                        new MountRow(
+                                new MountRow.Bucket("mem:writer", "writer", "", ""),
+                                "t",
+                                List.of(new Uuid(1, 1)),
+                                ""),
+                        List.of(new MountPlace(64, new ShardId(1, 1, 0), false)),
+                        Map.of());
+        join(controller.registerBroker(older(second)));
+        assertThat(join(controller.mounts().create("t", mount)).message())
+                .contains("know no mounts", "brokers=[2]");
+
+        join(controller.registerBroker(second));
+        assertThat(join(controller.mounts().create("t", mount)).isSuccess()).isTrue();
+        assertThat(join(controller.registerBroker(older(broker(3, 3)))).error().message())
+                .contains("knows no mounts");
     }
 }

@@ -4,6 +4,7 @@ package io.varve.cli.data;
 import io.varve.admin.CommandFailure;
 import io.varve.admin.records.Partitions;
 import io.varve.admin.records.RecordLine;
+import io.varve.admin.topics.Mounts;
 import io.varve.cli.shell.ClusterAccess;
 import io.varve.cli.shell.ExitCode;
 import io.varve.cli.shell.Output;
@@ -15,9 +16,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
@@ -108,8 +111,9 @@ public final class ConsumeCommand implements Callable<Integer> {
         try (KafkaConsumer<byte[], byte[]> consumer =
                 new KafkaConsumer<>(
                         properties, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-            Map<TopicPartition, Long> ends = position(consumer, start, member != null);
-            print(consumer, member != null, ends);
+            var watch = new MountWatch(new Mounts(cluster), topic, consumer);
+            Map<TopicPartition, Long> ends = position(consumer, watch, start, member != null);
+            print(consumer, watch, member != null, ends);
             return ExitCode.DONE;
         } catch (org.apache.kafka.common.KafkaException e) {
             throw new CommandFailure(
@@ -124,7 +128,10 @@ public final class ConsumeCommand implements Callable<Integer> {
     }
 
     private Map<TopicPartition, Long> position(
-            KafkaConsumer<byte[], byte[]> consumer, StartPosition start, boolean inGroup)
+            KafkaConsumer<byte[], byte[]> consumer,
+            MountWatch watch,
+            StartPosition start,
+            boolean inGroup)
             throws CommandFailure {
         List<PartitionInfo> partitions = consumer.partitionsFor(topic);
         if (partitions == null || partitions.isEmpty()) {
@@ -138,8 +145,16 @@ public final class ConsumeCommand implements Callable<Integer> {
                         .filter(info -> chosen.isEmpty() || chosen.contains(info.partition()))
                         .map(info -> new TopicPartition(topic, info.partition()))
                         .toList();
+        watch.requireReadable();
         Map<TopicPartition, Long> ends = untilEnd ? consumer.endOffsets(all) : Map.of();
         if (inGroup) {
+            watch.begin(
+                    consumer.committed(Set.copyOf(all)).entrySet().stream()
+                            .filter(commit -> commit.getValue() != null)
+                            .collect(
+                                    Collectors.toMap(
+                                            Map.Entry::getKey,
+                                            commit -> commit.getValue().offset())));
             consumer.subscribe(List.of(topic));
             return ends;
         }
@@ -147,7 +162,10 @@ public final class ConsumeCommand implements Callable<Integer> {
         switch (start) {
             case StartPosition.Earliest earliest -> consumer.seekToBeginning(all);
             case StartPosition.Latest latest -> consumer.seekToEnd(all);
-            case StartPosition.At at -> all.forEach(tp -> consumer.seek(tp, at.offset()));
+            case StartPosition.At at -> {
+                all.forEach(tp -> consumer.seek(tp, at.offset()));
+                watch.begin(all.stream().collect(Collectors.toMap(tp -> tp, _ -> at.offset())));
+            }
             case StartPosition.Since since -> seek(consumer, all, since.time());
         }
         return ends;
@@ -169,13 +187,17 @@ public final class ConsumeCommand implements Callable<Integer> {
 
     private void print(
             KafkaConsumer<byte[], byte[]> consumer,
+            MountWatch watch,
             boolean inGroup,
-            Map<TopicPartition, Long> ends) {
+            Map<TopicPartition, Long> ends)
+            throws CommandFailure {
         byte[] separator = LineRecords.separator(keySeparator);
         long printed = 0;
         while (printed < max && !reached(consumer, ends)) {
             Map<TopicPartition, OffsetAndMetadata> shown = new HashMap<>();
-            for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
+            ConsumerRecords<byte[], byte[]> polled = consumer.poll(POLL);
+            watch.check(polled);
+            for (ConsumerRecord<byte[], byte[]> record : polled) {
                 if (printed == max) {
                     break;
                 }

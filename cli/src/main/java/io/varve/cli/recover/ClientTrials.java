@@ -3,6 +3,7 @@ package io.varve.cli.recover;
 
 import io.varve.admin.CommandFailure;
 import io.varve.admin.recovery.RunView;
+import io.varve.broker.metadata.ReadOnlyTopics;
 import io.varve.cli.recover.RehearsalView.Checked;
 import io.varve.cli.recover.RehearsalView.Problem;
 import io.varve.cli.shell.ClusterAccess;
@@ -52,6 +53,7 @@ import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
 /// What a rehearsal does with Kafka's clients on the restored copy. The first step that finds a
@@ -129,7 +131,11 @@ final class ClientTrials {
             writes.incrementAndGet();
             afterOpening.run();
             progress.accept("comparing the cluster with the bucket: level=" + level);
-            view.rememberOffsets();
+            view.rememberOffsets(
+                    plan.topics().stream()
+                            .filter(TopicPlan::isMounted)
+                            .map(TopicPlan::name)
+                            .collect(Collectors.toSet()));
             Verification whole =
                     RecoveryVerify.ofOpened(store, view, plan, level == RehearsalLevel.bytes);
             partitions = whole.partitions();
@@ -149,6 +155,7 @@ final class ClientTrials {
 
     private <T> Stream<T> each(BiFunction<String, PartitionPlan, Stream<T>> ofPartition) {
         return plan.topics().stream()
+                .filter(topic -> !topic.isMounted())
                 .flatMap(topic ->
                         topic.partitions().stream()
                                 .flatMap(partition -> ofPartition.apply(topic.name(), partition)));
@@ -301,8 +308,10 @@ final class ClientTrials {
 
     /// Writes a record behind the restored end of some partitions, and reads it back.
     private void append(ClusterView view) throws IOException, CommandFailure, InterruptedException {
+        MetadataImage image = RestoredSettings.of(plan).image();
         List<TopicPlan> topics =
                 plan.topics().stream()
+                        .filter(topic -> !ReadOnlyTopics.has(image, topic.name()))
                         .filter(topic ->
                                 !Topic.isInternal(topic.name()) && !topic.partitions().isEmpty())
                         .limit(TOPICS_WRITTEN_MAX)

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
@@ -110,13 +111,14 @@ final class KafkaClusterView implements ClusterView, AutoCloseable {
 
     /// Asks for the start and end offsets of all partitions at once, and gives these from now on.
     /// For a cluster that nobody else uses.
-    void rememberOffsets() throws IOException {
+    void rememberOffsets(Set<String> topicsLeftOut) throws IOException {
         Map<TopicPartition, OffsetSpec> all = new HashMap<>();
         topics().forEach((name, topic) -> {
             for (int partition = 0; partition < topic.partitions(); partition++) {
                 all.put(new TopicPartition(name, partition), OffsetSpec.earliest());
             }
         });
+        all.keySet().removeIf(partition -> topicsLeftOut.contains(partition.topic()));
         starts = ask("cannot read start offsets", admin.listOffsets(all).all());
         all.replaceAll((_, _) -> OffsetSpec.latest());
         ends = ask("cannot read end offsets", admin.listOffsets(all).all());

@@ -87,9 +87,9 @@ final class RecoverVerify implements Callable<Integer> {
     public Integer call() throws CommandFailure {
         try (ObjectStore store = bucket.open();
                 KafkaClusterView view = new KafkaClusterView(cluster)) {
-            Verified verified =
-                    Verified.of(
-                            bucket.url(), cluster.bootstrap(), RecoveryVerify.verify(store, view));
+            Verification result = RecoveryVerify.verify(store, view);
+            result.notCompared().forEach(note -> output.say("not compared, because " + note));
+            Verified verified = Verified.of(bucket.url(), cluster.bootstrap(), result);
             output.print(verified, verified.text());
             return verified.matches() ? ExitCode.DONE : ExitCode.BAD_NEWS;
         } catch (RecoveryException | VersionTooNewException e) {

@@ -333,6 +333,7 @@ final class Rehearsal {
             notChecked.add("resuming a group: none has an offset to go on from");
         }
         order.level().notChecked().ifPresent(notChecked::add);
+        planned.ifPresent(known -> notChecked.addAll(known.mountNotes()));
         notChecked.add(
                 "the right to write to the bucket, the brokers' own files and certificates, and replication; the RTO is that of one broker on this machine");
         List<Problem> all = Stream.concat(problems.stream(), damage.stream()).toList();

@@ -43,7 +43,11 @@ final class TopicDescribe implements Callable<Integer> {
             text.append("\nlinked: read-only, its records come from link ")
                     .append(described.link());
         }
-        text.append('\n').append(table);
+        text.append('\n');
+        if (described.mount() != null) {
+            text.append(MountText.one(described.mount()));
+        }
+        text.append(table);
         described
                 .configs()
                 .forEach((key, value) -> text.append(key).append('=').append(value).append('\n'));

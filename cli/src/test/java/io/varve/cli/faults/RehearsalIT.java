@@ -126,7 +126,7 @@ class RehearsalIT {
         }
     }
 
-    private static Credentials readOnly(MinioBucket bucket) {
+    static Credentials readOnly(MinioBucket bucket) {
         Map<String, String> root = bucket.environment();
         try (StsClient sts =
                 StsClient.builder()
@@ -208,8 +208,7 @@ class RehearsalIT {
         }
     }
 
-    private static void requireUnwritable(MinioBucket bucket, Credentials reader)
-            throws IOException {
+    static void requireUnwritable(MinioBucket bucket, Credentials reader) throws IOException {
         BucketSettings login =
                 BucketSettings.of(
                         Map.of(

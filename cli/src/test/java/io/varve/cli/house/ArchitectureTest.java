@@ -41,6 +41,7 @@ class ArchitectureTest {
                     "disk",
                     "http",
                     "link",
+                    "mount",
                     "lag",
                     "api",
                     "quota",

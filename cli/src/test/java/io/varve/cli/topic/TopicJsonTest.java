@@ -35,7 +35,8 @@ class TopicJsonTest {
                         List.of(new Topics.Partition(0, -1, List.of(1), List.of())),
                         Map.of("cleanup.policy", "compact"),
                         List.of("a setting has no effect"),
-                        "prod"));
+                        "prod",
+                        null));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.varve.console.topics;
 
 import io.varve.admin.CommandFailure;
 import io.varve.admin.groups.GroupLags;
+import io.varve.admin.topics.Mounts;
 import io.varve.admin.topics.PartitionStrips;
 import io.varve.admin.topics.TopicFigures.TopicRow;
 import io.varve.admin.topics.Topics;
@@ -11,6 +12,7 @@ import io.varve.broker.http.HttpAnswer;
 import io.varve.broker.http.Route;
 import io.varve.broker.http.TopicFiguresView.RateSample;
 import io.varve.broker.http.TopicFiguresView.UndoTimes;
+import io.varve.broker.mount.MountStatus;
 import io.varve.console.site.Chart;
 import io.varve.console.site.Paging;
 import io.varve.console.site.Site;
@@ -33,8 +35,13 @@ public final class TopicPage {
     public record Overview(TopicRow topic, List<RateSample> history, List<String> unknown) {}
 
     /// @param undo null when no broker says
+    /// @param mount null unless the topic is mounted
     public record Page(
-            Heading heading, Strips strips, GroupLags.Groups groups, @Nullable UndoTimes undo) {}
+            Heading heading,
+            Strips strips,
+            GroupLags.Groups groups,
+            @Nullable UndoTimes undo,
+            @Nullable MountStatus mount) {}
 
     /// @param dated whether the records were asked for their times
     public record Strips(
@@ -92,7 +99,8 @@ public final class TopicPage {
                         heading,
                         strips(visit, heading, false),
                         new GroupLags(visit.cluster()).ofTopic(heading.name(), GROUPS_SHOWN),
-                        new Topics(visit.cluster()).undoTimes(heading.name()).orElse(null)));
+                        new Topics(visit.cluster()).undoTimes(heading.name()).orElse(null),
+                        new Mounts(visit.cluster()).ask(heading.name()).find().orElse(null)));
     }
 
     private static Strips strips(Visit visit, Heading heading, boolean dated)

@@ -50,11 +50,12 @@ public record RebuiltPartition(
         return all;
     }
 
-    /// Those that still count, of topics that exist.
+    /// Those that still count, of topics that exist. A mounted topic has lost nothing.
     public static List<RebuiltPartition> recent(MetadataImage image, long nowMs) {
         return all(image.configs()).stream()
                 .filter(row ->
                         !row.isOld(nowMs) && image.topics().getTopic(row.id.topicId()) != null)
+                .filter(row -> !MountRow.isMounted(image.configs(), row.id.topicId()))
                 .toList();
     }
 

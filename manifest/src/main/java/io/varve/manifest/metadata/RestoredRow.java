@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.metadata.ConfigRecord;
@@ -33,6 +35,8 @@ public record RestoredRow(
         List<EpochStart> epochs) {
     private static final ConfigResource.Type TYPE = ConfigResource.Type.UNKNOWN;
     private static final String RESOURCE_PREFIX = "restored-";
+    private static final String ANCESTORS = "ancestors";
+    private static final int ANCESTORS_MAX = 32;
 
     public RestoredRow {
         epochs = List.copyOf(epochs);
@@ -66,6 +70,31 @@ public record RestoredRow(
     /// The record that makes the metadata hold the row.
     public ApiMessageAndVersion record(PartitionId id) {
         return record(id.topicId(), String.valueOf(id.partition()), Optional.of(toLine()));
+    }
+
+    /// The topic that this one was restored from, then those before it as far as they are known. By
+    /// them a mount tells a restored topic from a new one of the same name.
+    public static List<Uuid> ancestors(ConfigurationsImage configs, Uuid topicId) {
+        return Optional.ofNullable(configs.configMapForResource(resource(topicId)).get(ANCESTORS))
+                .stream()
+                .flatMap(line -> Stream.of(line.split(",", -1)))
+                .map(Uuid::fromString)
+                .toList();
+    }
+
+    /// The record that notes which topic a restored one comes from.
+    ///
+    /// @param configs from before the restore
+    public static ApiMessageAndVersion descent(
+            ConfigurationsImage configs, Uuid topicId, Uuid from) {
+        return record(
+                topicId,
+                ANCESTORS,
+                Optional.of(
+                        Stream.concat(Stream.of(from), ancestors(configs, from).stream())
+                                .limit(ANCESTORS_MAX)
+                                .map(Uuid::toString)
+                                .collect(Collectors.joining(","))));
     }
 
     /// The records that make the metadata forget the rows of a topic.

@@ -5,6 +5,7 @@ import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.key.ObjectName;
+import io.varve.manifest.metadata.MountRow;
 import io.varve.manifest.topic.TopicDocument;
 import io.varve.manifest.whole.WholeObjects;
 import io.varve.objectstore.ObjectInfo;
@@ -136,6 +137,7 @@ final class TopicsAudit {
     private void lookForUnlisted() throws ObjectStoreException {
         for (PartitionId id : bucket.shards().open()) {
             ShardState.Known known = bucket.shards().known(id).orElseThrow();
+            noteMount(known);
             if (!visited.contains(id) && pass.options().covers(known.topicName())) {
                 names.add(known.topicName());
                 waiting.add(new PartitionListing(known.topicName(), id));
@@ -145,6 +147,21 @@ final class TopicsAudit {
             }
         }
         lookAtWaiting();
+    }
+
+    private void noteMount(ShardState.Known known) {
+        if (known.id().partition() == 0
+                && pass.options().covers(known.topicName())
+                && known.topicRecord().contains('"' + MountRow.MARK + '"')) {
+            pass.add(
+                    AuditFinding.of(
+                            Kind.MOUNTED_TOPIC,
+                            Severity.INFO,
+                            BucketKeys.topicJson(known.topicName(), known.id().topicId()),
+                            MountRow.note(
+                                    known.topicName(),
+                                    TopicDocument.fromLine(known.topicRecord()).configs())));
+        }
     }
 
     /// A second look at one partition.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.recovery.content;
 
+import io.varve.manifest.metadata.MountRow;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -31,5 +32,16 @@ public record TopicPlan(
             boolean adopted,
             List<PartitionPlan> partitions) {
         this(name, id, new TreeMap<>(configs), adopted, partitions);
+    }
+
+    /// Whether its records are, or were, in another cluster's bucket. Its partitions here are
+    /// empty.
+    public boolean isMounted() {
+        return configs.containsKey(MountRow.MARK);
+    }
+
+    /// What to say of a mounted topic.
+    public String mountNote() {
+        return MountRow.note(name, configs);
     }
 }

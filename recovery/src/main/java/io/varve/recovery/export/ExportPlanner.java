@@ -69,7 +69,7 @@ public final class ExportPlanner {
                                 true,
                                 0));
         requireExportable(sources);
-        List<String> notes = new ArrayList<>();
+        List<String> notes = new ArrayList<>(TopicPlanner.mountsLeftOut(snapshot, names));
         List<String> lostOfAll =
                 new ArrayList<>(
                         lines(

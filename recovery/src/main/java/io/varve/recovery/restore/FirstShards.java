@@ -118,7 +118,10 @@ final class FirstShards {
                 partitions.stream()
                         .map(plan ->
                                 RestoredOpening.of(
-                                        plan, offsetGap, decisions, snapshot.isLinked(plan)))
+                                        plan,
+                                        snapshot.isMounted(plan) ? 0 : offsetGap,
+                                        decisions,
+                                        snapshot.isLinked(plan)))
                         .toList();
         ShardCheckpoint first =
                 new ShardCheckpoint(

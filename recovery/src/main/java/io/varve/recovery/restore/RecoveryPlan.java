@@ -93,6 +93,11 @@ public record RecoveryPlan(
         return findings.stream().filter(Finding::isLoss).toList();
     }
 
+    /// A line for each mounted topic.
+    public List<String> mountNotes() {
+        return topics.stream().filter(TopicPlan::isMounted).map(TopicPlan::mountNote).toList();
+    }
+
     /// Topics that no metadata named.
     public List<TopicPlan> adopted() {
         return topics.stream().filter(TopicPlan::adopted).toList();

@@ -6,6 +6,7 @@ import io.varve.manifest.PartitionId;
 import io.varve.manifest.VersionTooNewException;
 import io.varve.manifest.generation.ClusterFiles;
 import io.varve.manifest.generation.Cut;
+import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.metadata.MetadataRecords;
 import io.varve.manifest.metadata.WindowChanges;
 import io.varve.objectstore.BackgroundRead;
@@ -203,6 +204,7 @@ public final class RecoveryPlanner {
                 Stream.of(
                                 snapshot.findings(),
                                 coordinated.findings(),
+                                mounts(topics),
                                 missingVersions(store, rewind.isEmpty() ? shards : List.of()))
                         .flatMap(List::stream)
                         .toList(),
@@ -214,6 +216,18 @@ public final class RecoveryPlanner {
                         .map(ObjectInfo::lastModified)
                         .max(Comparator.naturalOrder()),
                 cost(store, shards));
+    }
+
+    private static List<Finding> mounts(List<TopicPlan> topics) {
+        return topics.stream()
+                .filter(TopicPlan::isMounted)
+                .map(topic ->
+                        Finding.of(
+                                Finding.Kind.MOUNTED_TOPIC,
+                                Finding.Severity.INFO,
+                                BucketKeys.topicJson(topic.name(), topic.id()),
+                                topic.mountNote() + "; the mount and its group offsets come back"))
+                .toList();
     }
 
     /// @param toTheirEnd the shards whose newest journals count

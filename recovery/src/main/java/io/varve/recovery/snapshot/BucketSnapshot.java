@@ -7,6 +7,7 @@ import io.varve.manifest.checkpoint.ShardCheckpoint.ClosedPartition;
 import io.varve.manifest.generation.Cut;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.metadata.LinkedTopic;
+import io.varve.manifest.metadata.MountRow;
 import io.varve.manifest.metadata.Tick;
 import io.varve.objectstore.BackgroundRead;
 import io.varve.objectstore.ObjectStore;
@@ -245,6 +246,11 @@ public final class BucketSnapshot {
         return LinkedTopic.isLinked(metadata().configs(), partition.id().topicId());
     }
 
+    /// Whether the partition's records are in another cluster's bucket.
+    public boolean isMounted(PartitionPlan partition) {
+        return MountRow.isMounted(metadata().configs(), partition.id().topicId());
+    }
+
     /// The number of the shard that has a partition.
     public int shardOf(PartitionId id) {
         return assembly.shardOf(id);
@@ -336,7 +342,7 @@ public final class BucketSnapshot {
                         partition -> offsets.of(partition, decisions))
                 .forEach((partition, failure) ->
                         found.add(unreadable("group offsets", partition, failure)));
-        return new Coordinated(decisions, offsets.plans(restored), torn, found);
+        return new Coordinated(decisions, offsets.plans(restored, this::isMounted), torn, found);
     }
 
     private Optional<PartitionPlan> partition(String topicName, int number) {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.generated.ConsumerGroupMetadataKey;
@@ -52,10 +53,12 @@ final class GroupOffsets {
     /// @param topicId zero where the coordinator did not know it
     private record Commit(long offset, Uuid topicId) {
         /// An offset of a deleted topic says nothing about its successor of the same name.
-        long restoredIn(PartitionPlan partition) {
+        long restoredIn(PartitionPlan partition, boolean isMounted) {
             boolean same =
                     topicId.equals(Uuid.ZERO_UUID) || topicId.equals(partition.id().topicId());
-            return Math.min(offset, same ? partition.endOffset() : partition.logStart());
+            return same && isMounted
+                    ? offset
+                    : Math.min(offset, same ? partition.endOffset() : partition.logStart());
         }
     }
 
@@ -159,7 +162,9 @@ final class GroupOffsets {
 
     /// Groups that exist or have offsets, each offset at most at the end of its partition. Offsets
     /// of partitions that will not exist are left out.
-    List<GroupPlan> plans(Partitions restored) {
+    ///
+    /// @param isMounted the end of such a partition is in another bucket
+    List<GroupPlan> plans(Partitions restored, Predicate<PartitionPlan> isMounted) {
         TreeMap<String, TreeMap<Place, Commit>> committed = new TreeMap<>();
         TreeSet<String> all = new TreeSet<>();
         for (OfPartition partition : partitions) {
@@ -184,7 +189,9 @@ final class GroupOffsets {
                                                     new GroupPlan.CommittedOffset(
                                                             place.topicName(),
                                                             place.partition(),
-                                                            commit.restoredIn(partition),
+                                                            commit.restoredIn(
+                                                                    partition,
+                                                                    isMounted.test(partition)),
                                                             commit.offset()))));
             plans.add(new GroupPlan(group, offsets));
         }

@@ -64,6 +64,17 @@ public final class TopicPlanner {
         return new Planning(snapshot, request).plan();
     }
 
+    /// A note for each mounted topic that a pattern matches and a plan leaves out.
+    public static List<String> mountsLeftOut(BucketSnapshot snapshot, List<String> patterns) {
+        return snapshot.topics().stream()
+                .filter(topic ->
+                        topic.isMounted()
+                                && patterns.stream()
+                                        .anyMatch(pattern -> Choice.matches(pattern, topic.name())))
+                .map(topic -> "left out, because " + topic.mountNote())
+                .toList();
+    }
+
     static RecoveryException notDeleted(String name) {
         return new RecoveryException(
                 "topic is not deleted: "
@@ -127,8 +138,19 @@ public final class TopicPlanner {
             for (String wanted : request.choice().names()) {
                 for (String name : Choice.isPattern(wanted) ? matching(wanted) : Set.of(wanted)) {
                     TopicSource source = deletedOnly ? undeleted(name) : source(name);
-                    sources.putIfAbsent(source.topic().id(), source);
+                    if (!source.topic().isMounted()) {
+                        sources.putIfAbsent(source.topic().id(), source);
+                    } else if (!Choice.isPattern(wanted)) {
+                        throw new RecoveryException(
+                                source.topic().mountNote() + "; use that bucket, or `varve mount`");
+                    }
                 }
+            }
+            if (sources.isEmpty()) {
+                throw new RecoveryException(
+                        "only mounted topics match, and they have no records in this bucket: patterns="
+                                + request.choice().names()
+                                + "; use their writer's bucket");
             }
             return List.copyOf(sources.values());
         }

@@ -126,6 +126,7 @@ public record TopicRestorePlan(
             }
             requireOwnNames(sources, request);
             List<String> notes = new ArrayList<>(notes(sources));
+            notes.addAll(TopicPlanner.mountsLeftOut(then, request.choice().names()));
             List<Item> items = new ArrayList<>();
             Map<Uuid, Map<String, Map<Integer, Long>>> groups =
                     groups(store, then, now, sources, request, notes);

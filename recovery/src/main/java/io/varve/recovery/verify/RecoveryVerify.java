@@ -106,7 +106,7 @@ public final class RecoveryVerify {
             TopicView view = there.get(topic.name());
             if (view == null) {
                 add(What.TOPIC, topic.name(), "topic is missing: topic=" + topic.name());
-            } else {
+            } else if (!topic.isMounted()) {
                 verify(topic, view);
                 mismatches.addAll(retention.of(topic, view));
             }
@@ -119,7 +119,7 @@ public final class RecoveryVerify {
     private Verification withTransactions(int generation, RecoveryPlan plan, boolean restored)
             throws IOException {
         mismatches.addAll(TransactionVerify.verify(store, cluster, plan, restored, transactional));
-        return new Verification(generation, partitions, records, mismatches);
+        return new Verification(generation, partitions, records, mismatches, plan.mountNotes());
     }
 
     /// Empty when the restore's plan cannot be made again.

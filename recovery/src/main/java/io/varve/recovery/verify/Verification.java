@@ -8,7 +8,11 @@ import java.util.Locale;
 ///
 /// @param records compared, field by field
 public record Verification(
-        int generation, long partitions, long records, List<Mismatch> mismatches) {
+        int generation,
+        long partitions,
+        long records,
+        List<Mismatch> mismatches,
+        List<String> notCompared) {
     /// Where the cluster is not what the bucket says.
     ///
     /// @param subject topic, partition or group

@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.varve.broker.metadata;
+
+import io.varve.manifest.PartitionId;
+import io.varve.manifest.metadata.MountPlace;
+import io.varve.manifest.metadata.MountRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.metadata.BrokerRegistration;
+import org.apache.kafka.server.common.ApiMessageAndVersion;
+
+/// The controller's changes to mounted topics. Thread-safe; nothing blocks.
+public final class MountChanges {
+    /// In the registration of a broker that knows mounts. Another one would show them as empty, and
+    /// let producers write.
+    public static final String FEATURE = "varve.mounts";
+
+    private static final long REMOVE_LIMIT_MS = 20_000;
+
+    private final Controller controller;
+    private final TopicPlans plans;
+
+    /// All that the metadata has of a mount.
+    ///
+    /// @param places by partition
+    /// @param configs of the topic in this cluster
+    public record Mount(MountRow row, List<MountPlace> places, Map<String, String> configs) {
+        public static Optional<Mount> of(MetadataImage image, Uuid id) {
+            return MountRow.of(image.configs(), id)
+                    .map(row ->
+                            new Mount(
+                                    row,
+                                    MountPlace.all(image.configs(), id),
+                                    ClusterMetadata.topicConfigs(
+                                            image, image.topics().getTopic(id).name())));
+        }
+    }
+
+    MountChanges(Controller controller, TopicPlans plans) {
+        this.controller = controller;
+        this.plans = plans;
+    }
+
+    /// Whether a topic may be mounted. Brokers that are down count too.
+    public static ApiError checkCluster(MetadataImage image) {
+        SortedMap<Integer, BrokerRegistration> older = new TreeMap<>(image.cluster().brokers());
+        older.values().removeIf(broker -> broker.supportedFeatures().containsKey(FEATURE));
+        return older.isEmpty()
+                ? ApiError.NONE
+                : new ApiError(
+                        Errors.UNSUPPORTED_VERSION,
+                        "brokers of an older version know no mounts: brokers="
+                                + older.keySet()
+                                + "; upgrade them, or remove those that are gone");
+    }
+
+    /// Whether a broker may register.
+    static ApiError checkBroker(MetadataImage image, BrokerIdentity broker) {
+        return broker.features().contains(FEATURE) || MountRow.all(image.configs()).isEmpty()
+                ? ApiError.NONE
+                : new ApiError(
+                        Errors.UNSUPPORTED_VERSION,
+                        "broker of an older version is refused, because it knows no mounts; upgrade it, or unmount all topics: node.id="
+                                + broker.nodeId());
+    }
+
+    /// Creates the topic and its rows in one batch.
+    public CompletableFuture<ApiError> create(String name, Mount mount) {
+        return errorOf(
+                controller.changeTopics(
+                        image -> {
+                            ApiError older = checkCluster(image);
+                            if (older.isFailure()) {
+                                return refused(name, older);
+                            }
+                            Plan<List<TopicResult>> topic =
+                                    plans.create(
+                                            image,
+                                            List.of(
+                                                    new NewTopic(
+                                                            name,
+                                                            mount.places().size(),
+                                                            (short) -1,
+                                                            Map.of(),
+                                                            Map.of())),
+                                            false);
+                            return withRows(image, topic, mount);
+                        },
+                        List.of(name)));
+    }
+
+    /// Changes a mount, unless something else has changed it meanwhile.
+    public CompletableFuture<ApiError> replace(TopicImage topic, Mount before, Mount after) {
+        return errorOf(
+                controller.changeTopics(
+                        image ->
+                                Mount.of(image, topic.id()).equals(Optional.of(before))
+                                        ? withRows(
+                                                image,
+                                                plans.grow(image, topic, after.places().size()),
+                                                after)
+                                        : refused(
+                                                topic.name(),
+                                                new ApiError(
+                                                        Errors.INVALID_REQUEST,
+                                                        "the mount has changed meanwhile: topic="
+                                                                + topic.name()
+                                                                + "; try again")),
+                        List.of(topic.name())));
+    }
+
+    /// No record is deleted, so `delete.topic.enable` does not apply.
+    public CompletableFuture<ApiError> remove(TopicImage topic) {
+        return errorOf(
+                controller.deleteTopics(
+                        List.of(new TopicToDelete.ById(topic.id())), REMOVE_LIMIT_MS));
+    }
+
+    private static Plan<List<TopicResult>> withRows(
+            MetadataImage image, Plan<List<TopicResult>> plan, Mount mount) {
+        TopicResult topic = plan.result().getFirst();
+        if (!topic.ok()) {
+            return plan;
+        }
+        List<ApiMessageAndVersion> records = new ArrayList<>(plan.records());
+        records.add(mount.row().record(topic.id()));
+        for (int number = 0; number < mount.places().size(); number++) {
+            PartitionId id = new PartitionId(topic.id(), number);
+            MountPlace place = mount.places().get(number);
+            if (!MountPlace.of(image.configs(), id).equals(Optional.of(place))) {
+                records.add(place.record(id));
+            }
+        }
+        mount.configs()
+                .forEach((key, value) ->
+                        records.add(
+                                Records.config(
+                                        ConfigResource.Type.TOPIC.id(), topic.name(), key, value)));
+        return new Plan<>(records, plan.result());
+    }
+
+    private static Plan<List<TopicResult>> refused(String name, ApiError error) {
+        return new Plan<>(List.of(), List.of(TopicResult.failed(name, error)));
+    }
+
+    private static CompletableFuture<ApiError> errorOf(
+            CompletableFuture<List<TopicResult>> change) {
+        return change.thenApply(results -> results.getFirst().error());
+    }
+}
