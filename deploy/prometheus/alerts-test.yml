@@ -261,6 +261,19 @@ tests:
         exp_samples:
           - { value: 1, labels: 'ALERTS{alertname="VarveObjectsUnlocked",alertstate="firing",severity="warning",job="varve",instance="a"}' }
 
+  - name: VarveCopyBehind
+    interval: 1m
+    input_series:
+      - { series: 'varve_bucket_copy_lag_seconds{job="varve",instance="a"}', values: 300 301x20 }
+      - { series: 'varve_bucket_copy_lag_seconds{job="healthy",instance="b"}', values: 300x21 }
+      - { series: 'varve_ready{job="varve",instance="b"}', values: 1x30 }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 10m, exp_samples: [] }
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 11m
+        exp_samples:
+          - { value: 1, labels: 'ALERTS{alertname="VarveCopyBehind",alertstate="firing",severity="warning",job="varve"}' }
+
   - name: VarveRehearsalFailed
     interval: 1m
     input_series:

@@ -165,6 +165,14 @@ groups:
 
   - name: varve-recovery
     rules:
+      - alert: VarveCopyBehind
+        expr: max by (job, namespace) (varve_bucket_copy_lag_seconds) > 300
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The second bucket is more than 5 minutes behind."
+          remedy: "Run `varve cluster health`, and read the controller's log."
+          docs: docs/second-site.md#as-a-job-of-the-cluster
       - alert: VarveRehearsalFailed
         expr: min by (job, namespace) (varve_rehearsal_passed) == 0
         labels: { severity: critical }

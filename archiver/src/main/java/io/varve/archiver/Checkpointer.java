@@ -9,6 +9,7 @@ import io.varve.manifest.checkpoint.DoomedObject;
 import io.varve.manifest.checkpoint.JournalRef;
 import io.varve.manifest.checkpoint.ShardCheckpoint;
 import io.varve.manifest.key.BucketKeys;
+import io.varve.manifest.pack.PackVerification;
 import io.varve.manifest.whole.PutOnce;
 import io.varve.objectstore.ObjectStoreException;
 import java.util.HashSet;

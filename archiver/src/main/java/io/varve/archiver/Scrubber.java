@@ -5,6 +5,7 @@ import io.varve.archiver.ShardSource.HotPartition;
 import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.pack.PackIndex;
+import io.varve.manifest.pack.PackVerification;
 import io.varve.manifest.partition.PageRef;
 import io.varve.manifest.partition.PartitionManifest;
 import io.varve.manifest.partition.SegmentEntry;

@@ -3,6 +3,7 @@ package io.varve.archiver;
 
 import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.pack.PackIndex;
+import io.varve.manifest.pack.PackVerification;
 import io.varve.manifest.pack.PackWriter;
 import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStoreException;

@@ -6,6 +6,7 @@ import io.varve.archiver.ShardSource.HotPartition;
 import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.pack.PackIndex;
+import io.varve.manifest.pack.PackVerification;
 import io.varve.manifest.pack.PackWriter;
 import io.varve.manifest.partition.Gap;
 import io.varve.manifest.partition.ManifestDelta;

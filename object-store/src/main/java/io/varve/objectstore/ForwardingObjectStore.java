@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// A store in front of another one: passes everything on, so that whoever stands in front changes
 /// its own calls only. As thread-safe as the other.
@@ -73,6 +74,11 @@ public abstract class ForwardingObjectStore implements ObjectStore {
     @Override
     public Optional<PastView> past() {
         return behind.past();
+    }
+
+    @Override
+    public Predicate<String> goneAtSource() throws ObjectStoreException {
+        return behind.goneAtSource();
     }
 
     @Override

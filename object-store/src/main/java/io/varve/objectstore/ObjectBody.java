@@ -170,6 +170,12 @@ public final class ObjectBody {
                 () -> openStream(file));
     }
 
+    /// As [#ofFile], for the bytes of another bucket's object: its ciphertext may be a little
+    /// larger than the limit.
+    public static ObjectBody ofStoredFile(Path file, long bytes, int crc32c) {
+        return of(new byte[0]).becoming(bytes, crc32c, () -> openStream(file));
+    }
+
     /// Not a channel's stream: an interrupted reader (a request that runs out of time) must not
     /// take the file for unreadable.
     private static InputStream openStream(Path file) throws ObjectStoreException {

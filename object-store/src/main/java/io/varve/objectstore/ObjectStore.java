@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// A bucket: immutable bytes under keys. This documentation is the specification;
 /// `ObjectStoreContract` checks every backend against it.
@@ -101,6 +102,11 @@ public interface ObjectStore extends AutoCloseable {
     /// Present when this store shows a versioned bucket as it once was (`as-of` in its URL).
     default Optional<PastView> past() {
         return Optional.empty();
+    }
+
+    /// Of a copy: the keys that its source has deleted, and that stay here for the restore window.
+    default Predicate<String> goneAtSource() throws ObjectStoreException {
+        return _ -> false;
     }
 
     /// Idempotent; bounded in time.

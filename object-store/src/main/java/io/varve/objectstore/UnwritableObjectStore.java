@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// A bucket that can only be read. It passes on the calls that read, one by one, and so does not
 /// extend [ForwardingObjectStore]: a method that is added to [ObjectStore] does not get through.
@@ -72,6 +73,11 @@ public final class UnwritableObjectStore implements ObjectStore {
     @Override
     public Optional<PastView> past() {
         return bucket.past();
+    }
+
+    @Override
+    public Predicate<String> goneAtSource() throws ObjectStoreException {
+        return bucket.goneAtSource();
     }
 
     @Override

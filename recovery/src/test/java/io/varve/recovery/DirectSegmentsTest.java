@@ -36,6 +36,7 @@ import io.varve.recovery.audit.AuditLevel;
 import io.varve.recovery.audit.AuditOptions;
 import io.varve.recovery.content.PartitionPlan;
 import io.varve.recovery.copy.ClusterCopy;
+import io.varve.recovery.copy.CopyOptions;
 import io.varve.recovery.encryption.OlderObjects;
 import io.varve.recovery.point.PointDetails;
 import io.varve.recovery.point.PointMaker;
@@ -450,8 +451,13 @@ class DirectSegmentsTest {
     void aCopyAndARehearsalHaveThem() throws Exception {
         List<String> records = written();
         ObjectStore other = new MemoryObjectStore(cluster.clock);
-        ClusterCopy copy = new ClusterCopy(store, other, folder);
-        var _ = copy.run(copy.check());
+        var _ =
+                new ClusterCopy(
+                                store,
+                                other,
+                                CopyOptions.of(
+                                        folder, Optional.empty(), false, cluster.clock, _ -> true))
+                        .once();
         BucketCopy rehearsal =
                 BucketCopy.of(store, new MemoryObjectStore(cluster.clock), cluster.clock);
         write();

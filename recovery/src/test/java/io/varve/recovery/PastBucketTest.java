@@ -4,6 +4,7 @@ package io.varve.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.manifest.copy.CopyState;
 import io.varve.manifest.encryption.BucketEncryption;
 import io.varve.manifest.encryption.KeyRing;
 import io.varve.manifest.encryption.MasterKey;
@@ -33,6 +34,7 @@ import io.varve.recovery.audit.AuditFinding;
 import io.varve.recovery.audit.AuditLevel;
 import io.varve.recovery.audit.AuditOptions;
 import io.varve.recovery.copy.ClusterCopy;
+import io.varve.recovery.copy.CopyOptions;
 import io.varve.recovery.encryption.OlderObjects;
 import io.varve.recovery.restore.RecoveryOptions;
 import io.varve.recovery.restore.RecoveryPlanner;
@@ -164,8 +166,13 @@ class PastBucketTest {
     }
 
     private ClusterCopy.Progress copy(ObjectStore from, ObjectStore to) throws Exception {
-        ClusterCopy copy = new ClusterCopy(from, to, folder);
-        return copy.run(copy.check());
+        ClusterCopy copy =
+                new ClusterCopy(
+                        from,
+                        to,
+                        CopyOptions.of(folder, Optional.empty(), false, lived.clock, _ -> true));
+        var _ = copy.once();
+        return copy.progress();
     }
 
     private void writeOn() throws IOException {
@@ -266,7 +273,13 @@ class PastBucketTest {
             MemoryObjectStore fresh = new MemoryObjectStore(lived.clock);
             ScriptedFaults faults =
                     new ScriptedFaults()
-                            .after(puts, 1_000, StoreOperation.PUT, "", new Fault.FailBefore());
+                            .add(
+                                    puts,
+                                    1_000,
+                                    request ->
+                                            request.operation() == StoreOperation.PUT
+                                                    && !request.key().startsWith(CopyState.FOLDER),
+                                    new Fault.FailBefore());
             assertThatThrownBy(() -> copy(source, new FaultyObjectStore(fresh, faults, _ -> {})))
                     .isInstanceOf(ObjectStoreException.class);
             assertThatThrownBy(() ->

@@ -25,10 +25,12 @@ import java.util.stream.Stream;
 ///
 /// ```
 /// varve.properties   identity, written last when the directory is formatted
+/// bucket.properties  the bucket that was used last, and whether the broker stopped in order
 /// .lock              held while a broker runs
 /// raft/              for each shard: Raft's term, vote and members, and the outline of its log
 /// shards/            one folder a shard: the shard log and the local checkpoint
 /// cache/             chunks of cold objects; may be wiped at any time
+/// copying/           large objects on their way to archive.copy.bucket
 /// documents/         copies of the bucket's documents: put back there when they are gone
 /// altered-tls.properties   key stores and trust stores that were set while the broker ran
 /// link-keys/         the keys that open the passwords of links

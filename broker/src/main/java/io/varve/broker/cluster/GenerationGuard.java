@@ -17,8 +17,10 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +56,8 @@ public final class GenerationGuard {
 
     private volatile Instant lastSuccess = Instant.EPOCH;
     private volatile long aliveMs;
+    private volatile boolean over;
+    private @Nullable BrokerAlive said; // under this
     private volatile Optional<String> lastError = Optional.empty();
 
     /// @param alive what to say, with the time of now
@@ -125,6 +129,7 @@ public final class GenerationGuard {
                 }
                 Optional<String> later = laterGeneration(store, generation, newest);
                 if (later.isPresent()) {
+                    over = true;
                     fenced.accept(later.get());
                     return false;
                 }
@@ -139,9 +144,7 @@ public final class GenerationGuard {
                 listingDue = now.plus(LISTING_INTERVAL);
             }
             if (!now.isBefore(aliveDue)) {
-                BrokerAlive sign = alive.get();
-                ClusterFiles.sayAlive(store, generation, sign);
-                aliveMs = sign.writtenAtMs();
+                sayAlive();
                 aliveDue = now.plus(ALIVE_INTERVAL);
             }
             lastSuccess = now;
@@ -153,6 +156,35 @@ public final class GenerationGuard {
                     e.getMessage());
         }
         return true;
+    }
+
+    private synchronized void sayAlive() throws ObjectStoreException {
+        if (!over) {
+            BrokerAlive sign = alive.get();
+            ClusterFiles.sayAlive(store, generation, sign);
+            said = sign;
+            aliveMs = sign.writtenAtMs();
+        }
+    }
+
+    /// Makes this broker's sign of life its last one. Any thread.
+    ///
+    /// @return the time in it; empty when the bucket was not told
+    public synchronized OptionalLong sayStopped() {
+        BrokerAlive last = over || said == null ? null : said.stoppedAt(clock.millis());
+        over = true;
+        try {
+            if (last == null || store.head(BucketKeys.alive(generation, last.peer())).isEmpty()) {
+                return OptionalLong.empty();
+            }
+            ClusterFiles.sayAlive(store, generation, last);
+            return OptionalLong.of(last.writtenAtMs());
+        } catch (ObjectStoreException e) {
+            LOG.info(
+                    "cannot tell the bucket that this broker has stopped: error={}",
+                    e.getMessage());
+            return OptionalLong.empty();
+        }
     }
 
     /// Time in the newest sign of life that the bucket has; 0 before the first. Any thread.

@@ -24,11 +24,11 @@ public final class PrivateFolders {
     /// Folders of `log.dirs` with data of users. `raft` is one too, but is made only when Raft
     /// begins: [DataDirectory#served].
     private static final List<String> WITH_DATA =
-            List.of("shards", "audit", "documents", "archiving", "cache");
+            List.of("shards", "audit", "documents", "archiving", "copying", "cache");
 
     private static final Pattern OTHER_OWN =
             Pattern.compile(
-                    "raft(\\.large-tables)?|tmp|link-keys|bucket|ballast|\\.lock|lost\\+found|(varve|altered-tls)\\.properties(\\.new)?");
+                    "raft(\\.large-tables)?|tmp|link-keys|bucket|ballast|\\.lock|lost\\+found|(varve|bucket|altered-tls)\\.properties(\\.new)?");
 
     private PrivateFolders() {}
 

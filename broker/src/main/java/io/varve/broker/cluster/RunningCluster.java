@@ -18,7 +18,8 @@ import java.util.Optional;
 /// Immutable.
 ///
 /// @param neighbours who answered; empty at the first start of a cluster
-public record RunningCluster(List<Neighbour> neighbours) {
+/// @param answers the same, also for a data directory that is not empty
+public record RunningCluster(List<Neighbour> neighbours, List<Neighbour> answers) {
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
 
     /// A seed that is slow must not be taken for one that is not there.
@@ -35,7 +36,7 @@ public record RunningCluster(List<Neighbour> neighbours) {
         if (twin.isPresent()) {
             throw new BrokerStartException(twin.get());
         }
-        return new RunningCluster(empty ? neighbours : List.of());
+        return new RunningCluster(empty ? neighbours : List.of(), neighbours);
     }
 
     public boolean exists() {

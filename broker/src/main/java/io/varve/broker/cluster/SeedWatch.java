@@ -34,6 +34,7 @@ public final class SeedWatch {
 
     private final SeedSearch seeds;
     private final String clusterId;
+    private final long bucketSinceMs;
     private final BooleanSupplier ready;
     private final Supplier<String> waitsFor;
     private final BooleanSupplier alone;
@@ -41,6 +42,7 @@ public final class SeedWatch {
     private final LongSupplier nanos;
     private Duration sayPause = SAY_FIRST;
     private long saidNs;
+    private boolean looked;
 
     /// When a seed last failed to answer, or this broker began.
     private long silentNs;
@@ -52,6 +54,7 @@ public final class SeedWatch {
     public SeedWatch(
             SeedSearch seeds,
             String clusterId,
+            long bucketSinceMs,
             BooleanSupplier ready,
             Supplier<String> waitsFor,
             BooleanSupplier alone,
@@ -59,6 +62,7 @@ public final class SeedWatch {
             LongSupplier nanos) {
         this.seeds = seeds;
         this.clusterId = clusterId;
+        this.bucketSinceMs = bucketSinceMs;
         this.ready = ready;
         this.waitsFor = waitsFor;
         this.alone = alone;
@@ -70,6 +74,15 @@ public final class SeedWatch {
 
     public StepResult step() {
         List<Neighbour> answers = seeds.neighbours(ANSWER_LIMIT);
+        // Of two that start at once, the later one sees the other at its first look.
+        for (Neighbour other : answers) {
+            if (other.hello().hasOtherBucket(clusterId, bucketSinceMs)
+                    && (!looked || other.hello().bucketSinceMs() > bucketSinceMs)) {
+                end.accept(BucketChange.twoBuckets(other));
+                return new StepResult.Stopped("two buckets");
+            }
+        }
+        looked = true;
         List<Neighbour> strangers =
                 answers.stream()
                         .filter(answer -> !answer.hello().clusterId().equals(clusterId))

@@ -44,6 +44,9 @@ public final class ArchivedSettings {
                 .forEach((name, text) -> given.put(BucketSettings.PREFIX + name, text));
         given.remove(BrokerKeys.ARCHIVE_BUCKET);
         given.remove(BrokerKeys.RECOVER_OPEN);
+        // The restored cluster may live in that copy.
+        given.remove(BrokerKeys.COPY_BUCKET);
+        given.remove(BrokerKeys.COPY_SETTINGS);
         given.forEach((name, text) -> {
             if (isSecret(name, text)) {
                 secrets.add(name);

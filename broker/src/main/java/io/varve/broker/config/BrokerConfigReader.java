@@ -139,6 +139,11 @@ final class BrokerConfigReader {
         } catch (BucketUrlException e) {
             problems.add(String.valueOf(e.getMessage()));
         }
+        try {
+            var _ = CopyConfig.of(values);
+        } catch (InvalidConfigException e) {
+            problems.addAll(e.problems());
+        }
         return new BrokerConfig.Archive(
                 bucket,
                 values.number(BrokerKeys.ARCHIVE_INTERVAL),

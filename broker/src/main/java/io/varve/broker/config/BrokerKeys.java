@@ -53,6 +53,8 @@ public final class BrokerKeys {
     static final String SHARDS = "shards.per.broker";
     static final String LOG_FILE_BYTES = "log.file.bytes";
     static final String ARCHIVE_BUCKET = "archive.bucket";
+    static final String COPY_BUCKET = "archive.copy.bucket";
+    static final String COPY_SETTINGS = "archive.copy.settings.file";
     static final String ARCHIVE_INTERVAL = "archive.interval.ms";
     static final String ARCHIVE_JOURNAL_BYTES = "archive.journal.bytes";
     static final String ARCHIVE_DIRECT_BYTES = "archive.direct.bytes";
@@ -310,6 +312,22 @@ public final class BrokerKeys {
                 STRING,
                 null,
                 "URL of the bucket: file:///dir, s3://bucket/prefix, azure://container/prefix, gs://bucket/prefix.");
+        own(
+                keys,
+                WORKS,
+                COPY_BUCKET,
+                STRING,
+                null,
+                null,
+                "URL of a second bucket, which the controller keeps a copy in. Set it on every broker.");
+        own(
+                keys,
+                WORKS,
+                COPY_SETTINGS,
+                STRING,
+                null,
+                null,
+                "File with the object-store keys of that bucket, such as its credentials; by default the broker's own count.");
         own(
                 keys,
                 WORKS,

@@ -60,6 +60,7 @@ public final class Secrets {
         all.ofListeners().forEach((name, setting) -> given.put(name, setting.text()));
         all.bucketSettings().forEach((name, text) -> given.put(BucketSettings.PREFIX + name, text));
         given.remove(BrokerKeys.ARCHIVE_BUCKET);
+        given.remove(BrokerKeys.COPY_BUCKET);
         given.entrySet()
                 .removeIf(each -> !ArchivedSettings.isSecret(each.getKey(), each.getValue()));
         all.unused()

@@ -27,6 +27,8 @@ import java.util.function.IntFunction;
 /// @param sameNode where a live broker with the asker's node id is registered
 /// @param leaderless whether a shard that this broker carries has no leader; false from versions
 ///   that do not say it
+/// @param bucketSinceMs when its bucket began as a copy, or 0; negative from versions that do not
+///   say it
 public record Hello(
         String clusterId,
         ShardId metadataShard,
@@ -35,7 +37,8 @@ public record Hello(
         String bucket,
         long aliveMs,
         Optional<HostPort> sameNode,
-        boolean leaderless) {
+        boolean leaderless,
+        long bucketSinceMs) {
     private static final String METHOD = "hello";
     private static final int UNKNOWN_NODE = -1;
 
@@ -65,6 +68,11 @@ public record Hello(
         return nodeId == node && !peer.equals(self);
     }
 
+    /// Whether it belongs to that cluster, and uses a copy or the source of that bucket.
+    public boolean hasOtherBucket(String cluster, long sinceMs) {
+        return clusterId.equals(cluster) && bucketSinceMs >= 0 && bucketSinceMs != sinceMs;
+    }
+
     private byte[] encode() {
         Properties properties = new Properties();
         properties.setProperty("cluster.id", clusterId);
@@ -73,6 +81,7 @@ public record Hello(
         properties.setProperty("node.id", Integer.toString(nodeId));
         properties.setProperty("peer", peer);
         properties.setProperty("bucket", bucket);
+        properties.setProperty("bucket.since.ms", Long.toString(bucketSinceMs));
         properties.setProperty("alive.ms", Long.toString(aliveMs));
         properties.setProperty("leaderless", Boolean.toString(leaderless));
         sameNode.ifPresent(address -> properties.setProperty("same.node", address.toString()));
@@ -92,7 +101,8 @@ public record Hello(
                 properties.getProperty("bucket", ""),
                 Long.parseLong(properties.getProperty("alive.ms", "0")),
                 Optional.ofNullable(properties.getProperty("same.node")).map(HostPort::parse),
-                Boolean.parseBoolean(properties.getProperty("leaderless")));
+                Boolean.parseBoolean(properties.getProperty("leaderless")),
+                Long.parseLong(properties.getProperty("bucket.since.ms", "-1")));
     }
 
     private static int number(Properties properties, String key, int missing) {

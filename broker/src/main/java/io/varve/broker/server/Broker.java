@@ -43,6 +43,7 @@ public final class Broker implements AutoCloseable {
                     RestorePointService::new,
                     RehearsalService::new,
                     MountService::new,
+                    CopyService::new,
                     LagService::new,
                     LinkService::new,
                     AuditLogService::new,

@@ -23,6 +23,7 @@ final class BucketService implements Service {
         control = parts.control();
         Basics basics = parts.basics();
         guard = parts.guard();
+        storage.change.atClose(guard::sayStopped);
         storage.bucket.showOn(
                 basics.metrics.bucket(),
                 basics.config.archive(),
@@ -63,7 +64,8 @@ final class BucketService implements Service {
                         guard.aliveMs(),
                         control.view.aliveAt(asker),
                         Readiness.leaderless(identity.nodeId(), storage.metadata, storage.shards)
-                                .isPresent()));
+                                .isPresent(),
+                        storage.change.sinceMs()));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.varve.broker.server;
 
 import io.varve.archiver.StoreVerification;
 import io.varve.broker.cluster.BrokerStartException;
+import io.varve.broker.cluster.BucketChange;
 import io.varve.broker.cluster.ClusterOpening;
 import io.varve.broker.cluster.ClusterOpening.BrokerPlace;
 import io.varve.broker.cluster.ClusterOpening.Opened;
@@ -45,8 +46,10 @@ import org.slf4j.LoggerFactory;
 /// The bucket at start: opened, tried, and asked whose it is.
 ///
 /// @param verification who checks uploads to it, until the next start
+/// @param stored the same bucket without its decryption
 record BucketStart(
         GovernedBucket store,
+        GovernedBucket stored,
         Opened opened,
         StoreVerification verification,
         BrokerEncryption encryption,
@@ -68,6 +71,7 @@ record BucketStart(
             BrokerPlace place,
             SeedSearch seeds,
             RunningCluster running,
+            BucketChange change,
             InstantSource clock)
             throws BrokerStartException {
         BrokerEncryption encryption =
@@ -79,23 +83,32 @@ record BucketStart(
                         GovernorLimits.of(config.bucketUrl(), config.bucketSettings().rates()),
                         System::nanoTime);
         ObjectStore stored = open(config, metrics.and(governor).and(answer), directory, running);
+        ObjectStore surrounded = around.apply(stored);
+        var undecrypted = new GovernedBucket(surrounded, governor, metrics.meter());
         GovernedBucket bucket =
                 new GovernedBucket(
-                        new LateObjectStore(around.apply(stored), encryption),
-                        governor,
-                        metrics.meter());
-        ObjectStore store =
+                        new LateObjectStore(surrounded, encryption), governor, metrics.meter());
+        UnaryOperator<ObjectStore> asked =
                 directory.identity().isPresent() && answer.isOverdue()
-                        ? notAskedAgain(bucket.as(Priority.READ))
-                        : bucket.as(Priority.READ);
+                        ? BucketStart::notAskedAgain
+                        : UnaryOperator.identity();
+        ObjectStore store = asked.apply(bucket.as(Priority.READ));
         try {
             SecureRandom random = new SecureRandom();
             boolean verified =
-                    probe(store, directory.identity().isPresent(), running, random, clock);
+                    probe(
+                            store,
+                            asked.apply(undecrypted.as(Priority.READ)),
+                            change,
+                            directory.identity().isPresent(),
+                            running,
+                            random,
+                            clock);
             Opened opened =
                     new ClusterOpening(directory, store, place, seeds, random, clock).open();
             return new BucketStart(
                     bucket,
+                    undecrypted,
                     opened,
                     StoreVerification.ofProbe(verified),
                     encryption,
@@ -236,6 +249,8 @@ record BucketStart(
     /// @return whether the store was seen to verify uploads
     private static boolean probe(
             ObjectStore store,
+            ObjectStore stored,
+            BucketChange change,
             boolean known,
             RunningCluster running,
             SecureRandom random,
@@ -244,6 +259,7 @@ record BucketStart(
 
         try {
             refuseNested(store);
+            change.check(stored, running);
             running.requireBucket(store);
             ProbeResult result = StoreProbe.persist(store, probeFolder(random), clock);
             result.requirePassed();

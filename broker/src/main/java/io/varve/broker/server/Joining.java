@@ -91,6 +91,7 @@ final class Joining implements AutoCloseable {
                 new SeedWatch(
                         storage.seeds,
                         identity.clusterId(),
+                        storage.change.sinceMs(),
                         () -> basics.notReady().isEmpty(),
                         readiness::missing,
                         () -> metadata.image().cluster().brokers().size() <= 1,

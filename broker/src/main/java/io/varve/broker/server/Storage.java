@@ -2,6 +2,7 @@
 package io.varve.broker.server;
 
 import io.varve.broker.cluster.BrokerStartException;
+import io.varve.broker.cluster.BucketChange;
 import io.varve.broker.cluster.BucketCheckpoints;
 import io.varve.broker.cluster.ClusterOpening.BrokerPlace;
 import io.varve.broker.cluster.DataDirectory;
@@ -48,6 +49,7 @@ final class Storage {
     final DataDirectory directory;
     final PeerClient peers;
     final SeedSearch seeds;
+    final BucketChange change;
     final BucketStart bucket;
     final DirectoryIdentity identity;
     final ClusterMetadata metadata = new ClusterMetadata();
@@ -71,8 +73,11 @@ final class Storage {
         TemporaryFiles.prepare(directory.temporary());
         peers = basics.keep(new PeerClient(credentials.peerTls));
         seeds = SeedSearch.of(config.node(), peers);
+        change = new BucketChange(directory);
         bucket = openBucket(config);
         basics.keep(bucket.store());
+        change.opened(bucket.store().url());
+        basics.keep(change);
         identity = bucket.opened().identity();
         policies = new TopicPolicies(metadata, new TopicConfigs(config), basics.nodeId);
         cold =
@@ -136,6 +141,7 @@ final class Storage {
                         config.mayOpenProtected()),
                 seeds,
                 running,
+                change,
                 basics.clock);
     }
 

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// the clients were told. So are earlier moments, from a bucket that has gone on since.
 ///
 /// `-Dsim.seed=N` repeats the choices of a run, though not the timing of its threads.
-/// `-Dcrashes.seeds`, `.prefixes`, `.copies`, `.moments` and `.rehearsals` ask for more; all but
-/// the first count for each seed.
+/// `-Dcrashes.seeds`, `.prefixes`, `.copies`, `.moments`, `.sites` and `.rehearsals` ask for more;
+/// all but the first count for each seed.
 @Order(1)
 class EveryMomentIsACrashTest {
     private static final int SEEDS = Integer.getInteger("crashes.seeds", 1);
@@ -39,6 +39,8 @@ class EveryMomentIsACrashTest {
     private static final int REHEARSALS = Integer.getInteger("crashes.rehearsals", 2);
 
     private static final int MOMENTS = Integer.getInteger("crashes.moments", 40);
+    private static final int SITES = Integer.getInteger("crashes.sites", 1);
+    private static final int SITE_MOMENTS = 30;
 
     /// Short, so that objects leave it during a life.
     private static final Duration WINDOW = Duration.ofSeconds(4);
@@ -108,6 +110,11 @@ class EveryMomentIsACrashTest {
         Life second = script.secondLife(bucket, told, examination.missed(), Duration.ZERO);
         examine(second, PREFIXES - PREFIXES / 3, COPIES - COPIES / 3, examination, random);
         rehearse(second, REHEARSALS / 2, false, examination, random);
+        for (int i = 0; i < SITES; i++) {
+            SecondSite site = new SecondSite(random, folder);
+            site.follow(first, first, SITE_MOMENTS / 2, examination);
+            site.follow(first, second, SITE_MOMENTS / 2, examination);
+        }
 
         System.out.printf(
                 "EveryMomentIsACrashTest: seed=%s, changes=%s, %s%n",

@@ -192,6 +192,7 @@ final class SecondBrokerTest {
                     new SeedWatch(
                             seeds,
                             "second",
+                            0,
                             () -> true,
                             () -> "",
                             () -> true,

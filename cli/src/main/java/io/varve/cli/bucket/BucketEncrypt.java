@@ -9,6 +9,7 @@ import io.varve.cli.shell.Folders;
 import io.varve.cli.shell.Output;
 import io.varve.cli.shell.ProgressLine;
 import io.varve.manifest.CorruptObjectException;
+import io.varve.manifest.copy.CopyView;
 import io.varve.manifest.encryption.BucketEncryption;
 import io.varve.manifest.encryption.KeyRing;
 import io.varve.manifest.encryption.MasterKey;
@@ -83,7 +84,8 @@ final class BucketEncrypt implements Callable<Integer> {
                         .orElseThrow(() ->
                                 new CommandFailure(
                                         "no key: give --key-file; a file that is not there is made"));
-        try (ObjectStore stored = bucket.openStored()) {
+        try (ObjectStore opened = bucket.openStored()) {
+            ObjectStore stored = CopyView.of(opened);
             if (BucketEncryption.isOn(stored)) {
                 resume(stored, MasterKey.read(file));
             } else if (prepare) {

@@ -160,6 +160,11 @@ public final class BucketAccess {
         return openStored(option, otherUrl, ObjectStores::openExisting);
     }
 
+    /// As [#openStored()], so that nothing can be written to it.
+    public ObjectStore openStoredUnwritable(String option) throws CommandFailure {
+        return openStored(option, url, ObjectStores::openUnwritable);
+    }
+
     private interface Opening {
         ObjectStore open(String url, StoreAccess access) throws ObjectStoreException;
     }

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -19,11 +20,18 @@ import org.apache.kafka.common.serialization.StringSerializer;
 final class SteadyTransactions implements AutoCloseable {
     private final String topic;
     private final int partitions;
+    private final Duration open;
     private final KafkaProducer<String, String> producer;
     private final List<Instant> commits = new CopyOnWriteArrayList<>();
     private final Thread thread;
 
     SteadyTransactions(String bootstrap, String topic, int partitions) {
+        this(bootstrap, topic, partitions, Duration.ZERO);
+    }
+
+    /// @param open how long each transaction stays open
+    SteadyTransactions(String bootstrap, String topic, int partitions, Duration open) {
+        this.open = open;
         this.topic = topic;
         this.partitions = partitions;
         producer =
@@ -49,6 +57,7 @@ final class SteadyTransactions implements AutoCloseable {
                                     new ProducerRecord<>(topic, partition, null, "" + number));
                 }
                 producer.flush();
+                LockSupport.parkNanos(open.toNanos());
                 if (isCommitted(number)) {
                     producer.commitTransaction();
                     commits.add(Instant.now());

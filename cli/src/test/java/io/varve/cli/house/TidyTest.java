@@ -36,6 +36,8 @@ class TidyTest {
             Map.of(
                     "Broker.java",
                     "puts the parts of a running broker together, and takes them down",
+                    "BrokerKeys.java",
+                    "is the table of all keys of a broker",
                     "ShardWriter.java",
                     "is the one thread that owns what a shard's leader assumes",
                     "ShardWriterTest.java",

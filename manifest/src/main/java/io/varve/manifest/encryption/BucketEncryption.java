@@ -3,6 +3,7 @@ package io.varve.manifest.encryption;
 
 import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.VersionTooNewException;
+import io.varve.manifest.copy.CopyView;
 import io.varve.manifest.generation.ClusterFiles;
 import io.varve.manifest.generation.ClusterIdentity;
 import io.varve.manifest.generation.UnfinishedCopy;
@@ -47,11 +48,18 @@ public final class BucketEncryption {
     }
 
     /// The plain view of a bucket, encrypted or not. With a key it follows an announced switch to
-    /// encryption; otherwise it stops working when the bucket is switched.
+    /// encryption; otherwise it stops working when the bucket is switched. A copy is shown as
+    /// [CopyView] does.
     ///
     /// @param random must be hard to guess
     /// @throws ObjectStoreException.Denied the key is missing, or another one
     public static ObjectStore open(
+            ObjectStore bucket, Optional<Path> keyFile, RandomGenerator random, InstantSource clock)
+            throws ObjectStoreException {
+        return decrypted(CopyView.of(bucket), keyFile, random, clock);
+    }
+
+    private static ObjectStore decrypted(
             ObjectStore bucket, Optional<Path> keyFile, RandomGenerator random, InstantSource clock)
             throws ObjectStoreException {
         if (!isOn(bucket)) {
@@ -82,10 +90,11 @@ public final class BucketEncryption {
     /// As [#open], for a broker: with a key it writes plain objects only if the bucket is prepared
     /// for that key.
     static ObjectStore openForBroker(
-            ObjectStore bucket, Optional<Path> keyFile, RandomGenerator random, InstantSource clock)
+            ObjectStore stored, Optional<Path> keyFile, RandomGenerator random, InstantSource clock)
             throws ObjectStoreException {
+        ObjectStore bucket = CopyView.of(stored);
         if (keyFile.isEmpty() || isOn(bucket)) {
-            return open(bucket, keyFile, random, clock);
+            return decrypted(bucket, keyFile, random, clock);
         }
         Optional<SwitchFiles.Notice> notice = SwitchFiles.notice(bucket);
         if (notice.isEmpty()) {
@@ -156,5 +165,12 @@ public final class BucketEncryption {
                         ClusterIdentity.FORMAT_VERSION + 1,
                         JsonDocument.node().put("encrypted", true));
         bucket.put(BucketKeys.varveJson(), ObjectBody.of(later), PutMode.OVERWRITE);
+    }
+
+    /// Whether a bucket with this `keys.json` still has plain objects.
+    ///
+    /// @throws CorruptObjectException the bytes are no such document
+    public static boolean readsOlderObjects(byte[] keys) {
+        return KeysDocument.decode(keys).olderObjects();
     }
 }

@@ -25,7 +25,7 @@ import java.util.Optional;
 /// (docs/formats/encryption-switch-v1.md): its notice, and each broker's answer. They are in the
 /// bucket as it is stored. Thread-safe.
 public final class SwitchFiles {
-    static final String NOTICE = EncryptedObjectStore.FOLDER + "switch.json";
+    public static final String NOTICE = EncryptedObjectStore.FOLDER + "switch.json";
     static final String ANSWERS = EncryptedObjectStore.FOLDER + "switch/";
 
     private static final String NOTICE_FORMAT = "varve-switch";

@@ -8,4 +8,15 @@ package io.varve.manifest.generation;
 /// @param listeners where it answers clients, as in its configuration: a restore asks there whether
 ///   it still lives
 /// @param writtenAtMs the broker's clock, UTC; for people
-public record BrokerAlive(String peer, int nodeId, String listeners, long writtenAtMs) {}
+public record BrokerAlive(String peer, int nodeId, String listeners, long writtenAtMs) {
+    private static final String STOPPED = " (stopped)";
+
+    /// The last sign of a broker that stops in order. It writes nothing after it.
+    public BrokerAlive stoppedAt(long nowMs) {
+        return new BrokerAlive(peer, nodeId, listeners + STOPPED, nowMs);
+    }
+
+    public boolean hasStopped() {
+        return listeners.endsWith(STOPPED);
+    }
+}

@@ -183,4 +183,12 @@ public record RestoredRow(
         }
         return value;
     }
+
+    /// Whether a record of the metadata sets such a row.
+    public static boolean isSetBy(ApiMessageAndVersion record) {
+        return record.message() instanceof ConfigRecord row
+                && row.resourceType() == TYPE.id()
+                && row.resourceName().startsWith(RESOURCE_PREFIX)
+                && row.value() != null;
+    }
 }

@@ -100,14 +100,7 @@ public final class JsonDocument {
     /// @throws CorruptObjectException checksum, syntax or format is wrong
     /// @throws VersionTooNewException intact, but of a later version
     public static JsonFields read(byte[] bytes, String object, String format, int newestVersion) {
-        int covered = bytes.length - TRAILER_BYTES;
-        if (covered < 0
-                || !Arrays.equals(
-                        Arrays.copyOfRange(bytes, covered, bytes.length),
-                        trailer(bytes, covered))) {
-            throw new CorruptObjectException(
-                    "document checksum mismatch: object=" + object + ", bytes=" + bytes.length);
-        }
+        checkSum(bytes, object);
         JsonFields fields = parse(new String(bytes, StandardCharsets.UTF_8), object);
         String found = fields.text("format");
         if (!found.equals(format)) {
@@ -155,6 +148,20 @@ public final class JsonDocument {
         } catch (JsonProcessingException e) {
             throw new CorruptObjectException(
                     "bad json: object=" + object + ", " + e.getOriginalMessage(), e);
+        }
+    }
+
+    /// For a document of any format.
+    ///
+    /// @throws CorruptObjectException its checksum is wrong
+    public static void checkSum(byte[] bytes, String object) {
+        int covered = bytes.length - TRAILER_BYTES;
+        if (covered < 0
+                || !Arrays.equals(
+                        Arrays.copyOfRange(bytes, covered, bytes.length),
+                        trailer(bytes, covered))) {
+            throw new CorruptObjectException(
+                    "document checksum mismatch: object=" + object + ", bytes=" + bytes.length);
         }
     }
 }

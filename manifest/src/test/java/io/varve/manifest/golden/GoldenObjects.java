@@ -8,6 +8,8 @@ import io.varve.manifest.checkpoint.CheckpointCodec;
 import io.varve.manifest.checkpoint.DoomedObject;
 import io.varve.manifest.checkpoint.JournalRef;
 import io.varve.manifest.checkpoint.ShardCheckpoint;
+import io.varve.manifest.copy.CopyState;
+import io.varve.manifest.copy.GoneObjects;
 import io.varve.manifest.generation.BrokerAlive;
 import io.varve.manifest.generation.ClusterFiles;
 import io.varve.manifest.generation.ClusterIdentity;
@@ -34,6 +36,7 @@ import io.varve.manifest.partition.PageCodec;
 import io.varve.manifest.partition.PartitionManifest;
 import io.varve.manifest.partition.SegmentEntry;
 import io.varve.manifest.partition.SegmentRun;
+import io.varve.manifest.retired.KeyHashes;
 import io.varve.manifest.state.AbortedTxn;
 import io.varve.manifest.state.EpochStart;
 import io.varve.manifest.state.PartitionLedger;
@@ -54,6 +57,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.Uuid;
 
 /// One object of each format, with every kind of field in use. [#main] writes them as files: run
@@ -89,6 +93,30 @@ public final class GoldenObjects {
         files.put(
                 "unfinished-copy.json",
                 UnfinishedCopy.encode("s3://bucket/prod?as-of=2026-03-01T14:02:00Z"));
+        files.put(
+                "copy-entry.json",
+                new CopyState(
+                                7,
+                                6,
+                                CopyState.Phase.FOLLOWING,
+                                0xabcdef,
+                                new CopyState.Origin("s3://bucket/prod", 1_767_225_600_000L),
+                                new CopyState.Reached(
+                                        1_767_225_660_000L,
+                                        1_767_225_630_000L,
+                                        1,
+                                        0,
+                                        Map.of("1-0123", 1_767_225_620_000L)),
+                                List.of("shards/1/0-0/journal/00000000000000000020"))
+                        .encode());
+        files.put(
+                "copy-gone.json",
+                new GoneObjects(
+                                1_767_312_000_000L,
+                                Map.of(
+                                        1_767_312_000_000L,
+                                        LongStream.builder().add(KeyHashes.hash("a/b"))))
+                        .encode());
         files.put("varve.json", WholeObjects.read(store, BucketKeys.varveJson()));
         ClusterFiles.claim(store, claim());
         files.put("claim.json", WholeObjects.read(store, BucketKeys.claim(2)));

@@ -4,6 +4,8 @@ package io.varve.manifest.golden;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.manifest.checkpoint.CheckpointCodec;
+import io.varve.manifest.copy.CopyState;
+import io.varve.manifest.copy.GoneObjects;
 import io.varve.manifest.generation.ClusterFiles;
 import io.varve.manifest.generation.UnfinishedCopy;
 import io.varve.manifest.hold.MarkerCodec;
@@ -83,5 +85,14 @@ final class GoldenTest {
                         TopicDocument.read(
                                 storeWith(key, "topic.json"), topic.topicName(), topic.topicId()))
                 .contains(topic);
+    }
+
+    @Test
+    void theStateOfACopyIsRead() throws IOException {
+        byte[] entry = golden("copy-entry.json");
+        assertThat(CopyState.decode(entry, "copy/log/00000000000000000007.json").encode())
+                .isEqualTo(entry);
+        assertThat(GoneObjects.decode(golden("copy-gone.json")).deadlineMs("a/b"))
+                .hasValue(1_767_312_000_000L);
     }
 }

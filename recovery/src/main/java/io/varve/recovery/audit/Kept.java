@@ -3,9 +3,9 @@ package io.varve.recovery.audit;
 
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.hold.NamedManifest;
-import io.varve.manifest.retired.RetiredKeys;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /// What restore points, holds and the restore window keep. Immutable.
 ///
@@ -16,7 +16,7 @@ record Kept(
         Map<String, String> markers,
         Map<PartitionId, List<NamedBy>> partitions,
         boolean allUnknown,
-        RetiredKeys retired) {
+        Predicate<String> retired) {
     /// A manifest version and who names it.
     record NamedBy(NamedManifest manifest, String marker) {}
 
@@ -26,7 +26,7 @@ record Kept(
     }
 
     boolean keeps(String key) {
-        return allUnknown || markers.containsKey(key) || retired.contains(key);
+        return allUnknown || markers.containsKey(key) || retired.test(key);
     }
 
     List<NamedBy> of(PartitionId id) {

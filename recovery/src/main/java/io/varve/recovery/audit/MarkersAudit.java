@@ -42,7 +42,11 @@ final class MarkersAudit {
             }
         }
         lookForNamed();
-        return new Kept(markers, partitions, allUnknown, retired());
+        return new Kept(
+                markers,
+                partitions,
+                allUnknown,
+                pass.store().goneAtSource().or(retired()::contains));
     }
 
     /// Of all generations: until a sweeper has taken the older lists over, they stand.

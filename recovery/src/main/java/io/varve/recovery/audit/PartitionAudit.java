@@ -169,12 +169,12 @@ final class PartitionAudit {
     private boolean isRetired() {
         return listing.versions().keySet().stream()
                         .allMatch(version ->
-                                bucket.kept().retired().contains(listing.manifestKey(version)))
+                                bucket.kept().retired().test(listing.manifestKey(version)))
                 && listing.pages().stream()
-                        .allMatch(page -> bucket.kept().retired().contains(page.key()))
+                        .allMatch(page -> bucket.kept().retired().test(page.key()))
                 && listing.segments().stream()
                         .allMatch(segment ->
-                                bucket.kept().retired().contains(segment.key(topicName, id)));
+                                bucket.kept().retired().test(segment.key(topicName, id)));
     }
 
     /// Whether a restore to an earlier tick came after all its manifests. The new brokers retire

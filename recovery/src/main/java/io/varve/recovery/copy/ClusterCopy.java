@@ -2,259 +2,285 @@
 package io.varve.recovery.copy;
 
 import io.varve.manifest.CorruptObjectException;
-import io.varve.manifest.VersionTooNewException;
-import io.varve.manifest.encryption.BucketEncryption;
-import io.varve.manifest.generation.ClusterFiles;
-import io.varve.manifest.generation.NestedClusters;
-import io.varve.manifest.generation.NestedClusters.Neighbour;
+import io.varve.manifest.copy.CopyLog;
+import io.varve.manifest.copy.CopyState;
+import io.varve.manifest.copy.CopyState.Phase;
 import io.varve.manifest.generation.UnfinishedCopy;
 import io.varve.manifest.key.BucketKeys;
-import io.varve.manifest.key.ObjectName;
 import io.varve.manifest.whole.PutOnce;
 import io.varve.manifest.whole.WholeObjects;
-import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
-import io.varve.objectstore.ParallelReads;
 import io.varve.recovery.RecoveryException;
-import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
-/// Copies a cluster's objects into an empty bucket as they are stored, so an encrypted bucket opens
-/// with the same key. [UnfinishedCopy] keeps everybody out of the target until the last put. A copy
-/// may be interrupted anywhere and run again.
+/// Copies a cluster's bucket into another, pass by pass (decision 0073). Objects go as they are
+/// stored, so an encrypted copy opens with the same key. The source is only read.
 ///
-/// Objects go in the order of their keys. So from a living bucket, `topics/` is copied after the
-/// shards that name its objects. Owner: one thread; progress may be read by any.
+/// Readers of the target see whole passes only, and are refused before the first. So a copy may be
+/// interrupted anywhere, and any process can go on with it.
+///
+/// Owner: one thread; progress may be read by any.
 public final class ClusterCopy {
-    private static final int AT_ONCE = 32;
-    private static final int BATCH_OBJECTS = 1_000;
+    /// Between two passes of a follower. A pass waits up to a second more for its moment.
+    public static final Duration PAUSE = Duration.ofSeconds(2);
 
-    /// An interrupted run may not have read back what it put in its last minutes.
-    private static final Duration UNVERIFIED = Duration.ofMinutes(10);
+    /// Listings and checks take at most this part of a follower's time, within the two limits.
+    private static final int FULL_PASS_SHARE = 30;
+
+    private static final Duration FULL_INTERVAL_MIN = Duration.ofSeconds(10);
+    private static final Duration FULL_INTERVAL_MAX = Duration.ofMinutes(15);
+
+    /// A follower that was overtaken goes on when the log has stood still for so long.
+    private static final Duration STANDBY = Duration.ofSeconds(30);
+
+    private static final int ROUNDS_MAX = 10;
 
     private final ObjectStore from;
     private final ObjectStore to;
-    private final ObjectCopier copier;
-    private final AtomicLong objects = new AtomicLong();
-    private final AtomicLong bytes = new AtomicLong();
+    private final CopyOptions options;
+    private final long writer = new SecureRandom().nextLong();
     private final AtomicLong put = new AtomicLong();
+    private final AtomicLong bytesPut = new AtomicLong();
     private final AtomicLong vanished = new AtomicLong();
+    private long deleted;
+    private @Nullable JournalPass journals;
+    private Instant fullDue = Instant.MIN;
+    private @Nullable CopyTarget target;
+    private long otherNumber;
+    private Instant standbyEnd = Instant.MIN;
+    private volatile @Nullable CopyState state;
 
-    /// What is to be copied.
+    /// What this process has done.
     ///
-    /// @param finished the target holds this copy already
-    /// @param verifiedBefore objects of the target that are older were read back by an earlier run
-    public record Work(long objects, long bytes, boolean finished, Instant verifiedBefore) {}
-
-    /// @param objects, bytes that the target has now
-    /// @param put objects that this run has put
     /// @param vanished objects that a living cluster deleted between the listing and the read
-    public record Progress(long objects, long bytes, long put, long vanished) {}
+    public record Progress(long put, long bytesPut, long vanished) {}
 
-    /// An object of the source, and the target's under its key.
-    private record Pair(ObjectInfo object, Optional<ObjectInfo> there) {}
+    /// The outcome of a pass.
+    public sealed interface Outcome {}
+
+    /// All objects were compared.
+    ///
+    /// @param objects, bytes of the source that the target has
+    /// @param deleted by this process so far
+    /// @param checked false for an encrypted source without its key
+    /// @param losses that were accepted
+    /// @param problems the first objects that are damaged, changed or missing at the source
+    public record Whole(
+            long objects,
+            long bytes,
+            long deleted,
+            boolean checked,
+            Optional<Instant> restoredUntil,
+            List<String> losses,
+            List<String> problems)
+            implements Outcome {}
+
+    /// The newest journals were added.
+    public record Journals() implements Outcome {}
+
+    /// Another process copies into the target.
+    public record Standby() implements Outcome {}
+
+    /// The target must not be written to.
+    public record Refused(String why) implements Outcome {}
 
     /// @param from, to as they are stored
-    /// @param temporary a directory for large objects on their way: eight at most
-    public ClusterCopy(ObjectStore from, ObjectStore to, Path temporary) {
+    public ClusterCopy(ObjectStore from, ObjectStore to, CopyOptions options) {
         this.from = from;
         this.to = to;
-        this.copier = new ObjectCopier(from, to, temporary);
+        this.options = options;
     }
 
     public Progress progress() {
-        return new Progress(objects.get(), bytes.get(), put.get(), vanished.get());
+        return new Progress(put.get(), bytesPut.get(), vanished.get());
     }
 
-    /// Writes nothing.
+    /// The target's state at the last look; empty before the first.
+    public Optional<CopyState> state() {
+        return Optional.ofNullable(state);
+    }
+
+    /// Copies all that the source has now. Takes the place of another copier.
     ///
-    /// @throws RecoveryException the source holds no cluster, or the target holds something else
-    public Work check() throws ObjectStoreException, RecoveryException {
-        requireCluster();
-        Optional<String> begun = UnfinishedCopy.sourceOf(to);
-        if (begun.isPresent() && !begun.get().equals(from.url())) {
-            throw new RecoveryException(
-                    "the target is not empty: "
-                            + UnfinishedCopy.message(begun.get())
-                            + ", or name an empty bucket or prefix");
-        }
-        Listing source = new Listing(from);
-        Listing target = new Listing(to);
-        long count = 0;
-        long size = 0;
-        long same = 0;
-        for (Optional<ObjectInfo> next = source.next(); next.isPresent(); next = source.next()) {
-            ObjectInfo object = next.get();
-            if (object.bytes() > ObjectStore.MAX_OBJECT_BYTES) {
-                throw new RecoveryException(
-                        "an object is too large to be Varve's: key="
-                                + object.key()
-                                + ", bytes="
-                                + object.bytes()
-                                + "; move it out of the prefix");
-            }
-            count++;
-            size += object.bytes();
-            same +=
-                    target.seek(object.key())
-                                    .filter(there -> there.bytes() == object.bytes())
-                                    .isPresent()
-                            ? 1
-                            : 0;
-        }
-        return inTarget(new Work(count, size, false, Instant.MIN), same, begun.isPresent());
-    }
-
-    /// @param same objects of the source that the target has, by key and size
-    private Work inTarget(Work all, long same, boolean begun)
-            throws ObjectStoreException, RecoveryException {
-        Listing target = new Listing(to);
-        long count = 0;
-        Instant newest = Instant.EPOCH;
-        for (Optional<ObjectInfo> next = target.next(); next.isPresent(); next = target.next()) {
-            count++;
-            if (!begun
-                    && (same < all.objects()
-                            || count > same
-                            || (count == 1 && !hasSameIdentity()))) {
-                throw new RecoveryException(
-                        "the target is not empty: key="
-                                + next.get().key()
-                                + "; name an empty bucket or prefix");
-            }
-            newest =
-                    newest.isBefore(next.get().lastModified()) ? next.get().lastModified() : newest;
-        }
-        Optional<Neighbour> neighbour = count == 0 ? NestedClusters.find(to) : Optional.empty();
-        if (neighbour.isPresent()) {
-            throw new RecoveryException(
-                    "no broker would start on the target: " + neighbour.get().text());
-        }
-        return new Work(all.objects(), all.bytes(), !begun && count > 0, newest.minus(UNVERIFIED));
-    }
-
-    private boolean hasSameIdentity() throws ObjectStoreException {
-        return Arrays.equals(
-                WholeObjects.read(from, BucketKeys.varveJson()),
-                WholeObjects.read(to, BucketKeys.varveJson()));
-    }
-
-    private void requireCluster() throws ObjectStoreException, RecoveryException {
-        String remedy =
-                from.past().isPresent()
-                        ? "; check the prefix, or give an earlier as-of"
-                        : "; check the URL, or run `varve bucket repair`";
-        try {
-            if (ClusterFiles.identity(from).isEmpty()) {
-                throw new RecoveryException(
-                        "the source holds no cluster: missing=varve.json" + remedy);
-            }
-        } catch (CorruptObjectException e) {
-            throw new RecoveryException("the source is damaged: " + e.getMessage() + remedy);
-        } catch (UnfinishedCopy.Refusal e) {
-            throw new RecoveryException("cannot copy from here: " + e.getMessage());
-        } catch (VersionTooNewException e) {
-            if (!BucketEncryption.isOn(from)) {
-                throw e;
-            }
-        }
-    }
-
-    /// @param work as [#check] gave it
+    /// @throws RecoveryException the target is refused, or the source is not whole
     /// @throws ObjectStoreException run it again
-    public Progress run(Work work) throws ObjectStoreException, RecoveryException {
-        if (work.finished()) {
-            return new Progress(work.objects(), work.bytes(), 0, 0);
+    public Whole once() throws ObjectStoreException, RecoveryException {
+        for (int round = 0; round < ROUNDS_MAX; round++) {
+            target = null;
+            journals = null;
+            switch (step()) {
+                case Whole whole -> {
+                    return whole;
+                }
+                case Refused(String why) -> throw new RecoveryException(why);
+                case Standby _, Journals _ -> options.await(PAUSE.multipliedBy(round));
+            }
         }
+        throw new RecoveryException("another process copies into the target; stop one of the two");
+    }
+
+    /// One pass of a follower. After a failure the target is as it was, and a later pass may
+    /// succeed.
+    public Outcome step() throws ObjectStoreException, RecoveryException {
+        JournalPass quick = journals;
+        journals = null;
+        CopyLog log = look();
+        if (log != null && log.state().phase() == Phase.ENDED) {
+            return new Refused(TargetCheck.TAKEN_OVER);
+        }
+        if (isStandby(log)) {
+            return new Standby();
+        }
+        try {
+            if (quick != null
+                    && log != null
+                    && log.state().writer() == writer
+                    && options.clock().instant().isBefore(fullDue)
+                    && quick.run()) {
+                journals = quick;
+                state = Objects.requireNonNull(target).state();
+                return new Journals();
+            }
+            return full();
+        } catch (ObjectStoreException e) {
+            log = target == null ? null : look();
+            if (log != null && log.state().phase() == Phase.ENDED) {
+                return new Refused(TargetCheck.TAKEN_OVER);
+            }
+            if (isStandby(log)) {
+                return new Standby();
+            }
+            throw e;
+        } catch (CorruptObjectException e) {
+            throw RecoveryException.damaged(e);
+        }
+    }
+
+    private @Nullable CopyLog look() throws ObjectStoreException {
+        CopyLog log = CopyLog.of(to).orElse(null);
+        state = log == null ? null : log.state();
+        return log;
+    }
+
+    private boolean isStandby(@Nullable CopyLog log) {
+        if (log == null
+                || target == null
+                || log.state().writer() == writer
+                || log.state().number() <= target.state().number()) {
+            return false;
+        }
+        if (log.state().number() != otherNumber) {
+            otherNumber = log.state().number();
+            standbyEnd = options.clock().instant().plus(STANDBY);
+        }
+        return options.clock().instant().isBefore(standbyEnd);
+    }
+
+    /// A round fails if the source deleted what its moment needs, as during a long first pass. The
+    /// next one is shorter. A loss that two rounds have is the source's own.
+    private Outcome full() throws ObjectStoreException, RecoveryException {
+        List<String> losses = List.of("the source is being switched to encryption");
+        List<String> problems = List.of();
+        boolean switching = false;
+        for (int round = 1; round <= ROUNDS_MAX; round++) {
+            CopySource source = CopySource.open(from, options);
+            CopyLog log = look();
+            Optional<String> refusal = TargetCheck.refusal(source, to, log);
+            if (refusal.isPresent()) {
+                return new Refused(refusal.get());
+            }
+            CopyTarget into = take(source, log == null ? begin() : log, round == 1);
+            FullPass pass = new FullPass(source, into, options);
+            Instant began = options.clock().instant();
+            pass.copy();
+            // An old object that was renewed or encrypted meanwhile looks new, and was left out.
+            boolean early =
+                    (into.isFilling() && pass.sawLater && round == 1)
+                            || (source.isSwitching() && !switching);
+            switching = source.isSwitching();
+            if (early || pass.isOutdated()) {
+                continue;
+            }
+            FullPass.Draft draft = pass.draft();
+            List<String> now = draft.check().losses();
+            boolean lasting = !now.isEmpty() && Set.copyOf(losses).containsAll(now);
+            if (now.size() <= into.state().reached().losses()
+                    || (lasting && options.acceptLoss())) {
+                pass.commit(draft);
+                committed(pass, into, began);
+                return new Whole(
+                        pass.objects,
+                        pass.bytes,
+                        deleted,
+                        source.isReadable(),
+                        draft.check().restoredUntil(),
+                        now,
+                        List.copyOf(pass.problems));
+            }
+            losses = now;
+            problems = pass.problems;
+            if (lasting) {
+                break;
+            }
+        }
+        throw new RecoveryException(
+                "the source is not whole, so the copy stays as it was: findings="
+                        + losses.size()
+                        + ", first="
+                        + losses.getFirst()
+                        + (problems.isEmpty() ? "" : ", " + problems.getFirst())
+                        + "; run `varve bucket repair` on the source, or copy with --accept-loss");
+    }
+
+    private CopyTarget take(CopySource source, CopyLog log, boolean mayBeInterrupted)
+            throws ObjectStoreException {
+        CopyTarget into = new CopyTarget(to, log, writer, source, options, this::count);
+        target = into;
+        if (log.state().writer() != writer || (mayBeInterrupted && log.state().hidesObjects())) {
+            into.resume();
+        }
+        return into;
+    }
+
+    private void committed(FullPass pass, CopyTarget into, Instant began) {
+        Instant now = options.clock().instant();
+        long tookMs = Duration.between(began, now).minus(pass.copying).toMillis();
+        fullDue =
+                now.plusMillis(
+                        Math.clamp(
+                                tookMs * FULL_PASS_SHARE,
+                                FULL_INTERVAL_MIN.toMillis(),
+                                FULL_INTERVAL_MAX.toMillis()));
+        deleted += pass.deleted;
+        journals = pass.journals;
+        state = into.state();
+    }
+
+    private CopyLog begin() throws ObjectStoreException, RecoveryException {
         if (WholeObjects.putOnce(to, BucketKeys.varveJson(), UnfinishedCopy.encode(from.url()))
                 instanceof PutOnce.Theirs<?>) {
             throw new RecoveryException(
                     "somebody else has begun to use the target; name an empty bucket or prefix");
         }
-        Listing source = new Listing(from);
-        Listing target = new Listing(to);
-        List<Pair> batch = new ArrayList<>();
-        SortedMap<Integer, List<Pair>> last = new TreeMap<>();
-        for (Optional<ObjectInfo> next = source.next(); next.isPresent(); next = source.next()) {
-            Pair pair = new Pair(next.get(), target.seek(next.get().key()));
-            int turn = turn(pair.object().key());
-            (turn == 0 ? batch : last.computeIfAbsent(turn, _ -> new ArrayList<>())).add(pair);
-            if (batch.size() == BATCH_OBJECTS) {
-                copy(batch, work);
-                batch.clear();
-            }
-        }
-        copy(batch, work);
-        for (List<Pair> turn : last.values()) {
-            copy(turn, work);
-        }
-        if (UnfinishedCopy.sourceOf(to).isPresent()) {
-            throw new RecoveryException(
-                    "varve.json has gone from the source meanwhile; run this again");
-        }
-        return progress();
+        long earlierMs = CopyLog.of(from).map(log -> log.state().origin().sinceMs()).orElse(0L);
+        return CopyLog.begin(
+                to,
+                new CopyState.Origin(from.url(), Math.max(earlierMs + 1, options.clock().millis())),
+                writer);
     }
 
-    /// Cuts come late: the audit takes a manifest that is younger than a cut for a late write. The
-    /// keys and `varve.json` open the bucket, and come last.
-    private static int turn(String key) {
-        if (key.equals(BucketKeys.varveJson())) {
-            return 3;
-        }
-        if (key.equals(BucketEncryption.KEYS)) {
-            return 2;
-        }
-        return BucketEncryption.nameOfStored(key) instanceof ObjectName.CutOf ? 1 : 0;
-    }
-
-    private void copy(List<Pair> pairs, Work work) throws ObjectStoreException {
-        AtomicBoolean failed = new AtomicBoolean();
-        ParallelReads.map(
-                AT_ONCE,
-                pairs,
-                pair -> {
-                    try {
-                        return !failed.get() && copy(pair, work);
-                    } catch (ObjectStoreException e) {
-                        failed.set(true); // each further call could take a minute
-                        throw e;
-                    }
-                });
-    }
-
-    /// @return whether the target has the object now
-    private boolean copy(Pair pair, Work work) throws ObjectStoreException {
-        ObjectInfo object = pair.object();
-        // Only documents are ever overwritten.
-        boolean done =
-                !object.key().endsWith(".json")
-                        && pair.there()
-                                .filter(there ->
-                                        there.bytes() == object.bytes()
-                                                && there.lastModified()
-                                                        .isBefore(work.verifiedBefore()))
-                                .isPresent();
-        try {
-            put.addAndGet(!done && copier.copy(object, pair.there().isPresent()) ? 1 : 0);
-        } catch (ObjectStoreException.NotFound e) {
-            if (from.past().isPresent() || from.head(object.key()).isPresent()) {
-                throw e;
-            }
-            vanished.incrementAndGet();
-            return false;
-        }
-        objects.incrementAndGet();
-        bytes.addAndGet(object.bytes());
-        return true;
+    private void count(ObjectCopier.Done done) {
+        put.addAndGet(done.put() ? 1 : 0);
+        bytesPut.addAndGet(done.put() ? done.job().bytes() : 0);
+        vanished.addAndGet(done.vanished() ? 1 : 0);
     }
 }

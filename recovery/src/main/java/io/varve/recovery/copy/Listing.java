@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.recovery.copy;
 
+import io.varve.manifest.copy.CopyState;
 import io.varve.manifest.encryption.BucketEncryption;
 import io.varve.manifest.key.ObjectName;
 import io.varve.objectstore.ObjectInfo;
@@ -27,14 +28,19 @@ final class Listing {
     }
 
     /// Signs of life stay behind: in the copy they would be new, and tell of brokers that run.
-    private static boolean belongs(ObjectInfo object) {
+    static boolean belongs(ObjectInfo object) {
         String key = object.key();
+        boolean reservation = object.bytes() == 0 && BucketEncryption.isContested(key);
         return !(BucketEncryption.nameOfStored(key) instanceof ObjectName.Alive)
+                && !reservation
+                && !key.startsWith(CopyState.FOLDER)
+                && !key.startsWith(EncryptedObjectStore.FOLDER + "switch/")
+                && !key.equals(EncryptedObjectStore.FOLDER + "run")
                 && !key.startsWith("probe/")
                 && !key.startsWith(EncryptedObjectStore.OBJECTS + "probe/");
     }
 
-    private Optional<ObjectInfo> peek() throws ObjectStoreException {
+    Optional<ObjectInfo> peek() throws ObjectStoreException {
         while (page.isEmpty() && !ended) {
             List<ObjectInfo> listed = bucket.list("", after, ObjectKeys.LIST_KEYS_MAX);
             listed.stream().filter(Listing::belongs).forEach(page::add);
@@ -47,15 +53,5 @@ final class Listing {
     /// Empty at the end.
     Optional<ObjectInfo> next() throws ObjectStoreException {
         return peek().map(_ -> page.remove());
-    }
-
-    /// Passes over all keys up to this one.
-    ///
-    /// @return the object with this key
-    Optional<ObjectInfo> seek(String key) throws ObjectStoreException {
-        while (peek().filter(object -> object.key().compareTo(key) < 0).isPresent()) {
-            page.remove();
-        }
-        return peek().filter(object -> object.key().equals(key));
     }
 }

@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.varve.archiver;
+package io.varve.manifest.pack;
 
 import io.varve.manifest.CorruptObjectException;
-import io.varve.manifest.pack.PackIndex;
-import io.varve.manifest.pack.PackReader;
-import io.varve.manifest.pack.PackSection;
 import io.varve.objectstore.ByteRange;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
@@ -17,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads one pack back whole and checks every checksum: in one request when it is small, else a
 /// piece at a time, however many partitions are in it. Owner: the stepper that drives it.
-final class PackVerification {
+public final class PackVerification {
     /// At most this much is read in one request, but at least a chunk.
     static final int READ_BYTES = 8 << 20;
 
@@ -38,13 +35,13 @@ final class PackVerification {
     }
 
     /// @param bytes size of the object that was put
-    PackVerification(ObjectStore store, String key, long bytes) {
+    public PackVerification(ObjectStore store, String key, long bytes) {
         this.store = store;
         this.key = key;
         this.bytes = bytes;
     }
 
-    String key() {
+    public String key() {
         return key;
     }
 
@@ -52,7 +49,7 @@ final class PackVerification {
     ///
     /// @return the index, when all was read and is right; null when there is more to read
     /// @throws CorruptObjectException the object is damaged
-    @Nullable PackIndex step() throws ObjectStoreException {
+    public @Nullable PackIndex step() throws ObjectStoreException {
         PackIndex known = index;
         if (known != null) {
             readPiece();
