@@ -10,6 +10,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Map;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -117,17 +118,7 @@ class LinkFollowTest {
     void aLostMarkerStopsThePartitionUntilTheLossIsAccepted() throws Exception {
         WatchedLink link = link("torn");
         try (var producer = source.producer(Map.of("transactional.id", "torn"))) {
-            producer.initTransactions();
-            producer.beginTransaction();
-            TopicClients.send(producer, "torn", "undecided");
-            link.awaitEnd(1);
-            link.done("pause");
-            producer.commitTransaction();
-            producer.beginTransaction();
-            TopicClients.send(producer, "torn", "open");
-            source.deleteRecords("torn", 2);
-
-            link.done("resume");
+            loseAMarker(link, producer);
             link.awaitProblem("marker-lost", "--accept-loss");
             link.done("resume --accept-loss");
             link.awaitEnd(3);
@@ -137,6 +128,33 @@ class LinkFollowTest {
         }
         here.write("torn", "own");
         assertThat(here.read("torn")).containsExactly("own@4");
+    }
+
+    @Test
+    void aPurgeByStreamsIsANoteAndStopsNothing() throws Exception {
+        WatchedLink link = link("app-repartition");
+        try (var producer = source.producer(Map.of("transactional.id", "app"))) {
+            loseAMarker(link, producer);
+            link.awaitEnd(3);
+            await().untilAsserted(() ->
+                    assertThat(link.done("status").out())
+                            .contains("as Kafka Streams does", "offsets=1"));
+        }
+    }
+
+    /// The marker at offset 1 is deleted before it is copied. A transaction stays open after it.
+    private static void loseAMarker(WatchedLink link, KafkaProducer<String, String> producer)
+            throws Exception {
+        producer.initTransactions();
+        producer.beginTransaction();
+        TopicClients.send(producer, link.name(), "undecided");
+        link.awaitEnd(1);
+        link.done("pause");
+        producer.commitTransaction();
+        producer.beginTransaction();
+        TopicClients.send(producer, link.name(), "open");
+        source.deleteRecords(link.name(), 2);
+        link.done("resume");
     }
 
     @Test

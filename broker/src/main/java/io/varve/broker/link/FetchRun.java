@@ -30,8 +30,6 @@ final class FetchRun {
     /// Kafka's default of `delete.retention.ms`.
     private static final String MARKERS_KEPT_MS = "86400000";
 
-    private static final String STREAMS_REPARTITION = "-repartition";
-
     enum Stage {
         START,
         EPOCH,
@@ -145,8 +143,7 @@ final class FetchRun {
                     && (end > 0
                             || !partition.topic().trimmed().contains(partition.name.partition()))) {
                 partition.missed(end, sourceStart);
-                // Streams deletes only what it has processed, so the outcome no longer matters.
-                if (partition.name.topic().endsWith(STREAMS_REPARTITION)) {
+                if (partition.topic().isPurgedByStreams()) {
                     log.acceptLostMarkers();
                 }
             }

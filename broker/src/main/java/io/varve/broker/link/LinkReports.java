@@ -104,6 +104,15 @@ public record LinkReports(LinkParts parts, LinkCalls calls) {
                             progress.getOrDefault(each.getKey(), List.of());
                     topics.add(topic(link, row, partitions));
                     problems.addAll(problems(row, partitions));
+                    long missed =
+                            partitions.stream().mapToLong(PartitionProgress::missedOffsets).sum();
+                    if (row.isPurgedByStreams() && missed > 0) {
+                        notes.add(
+                                "offsets were deleted at the source before they were fetched, as Kafka Streams does after processing them: topic="
+                                        + row.sourceTopic()
+                                        + ", offsets="
+                                        + missed);
+                    }
                     if (row.state() == LinkedTopic.State.DETACHING) {
                         waitingFor.add(
                                 "the leaders here to abort open transactions: topic="
@@ -162,11 +171,15 @@ public record LinkReports(LinkParts parts, LinkCalls calls) {
             if (accident != null && row.state() != LinkedTopic.State.STOPPED) {
                 problems.add(new Problem(accident.kind().label(), topic, accident.message()));
             }
-            each.gaps()
-                    .forEach(gap ->
-                            problems.add(
-                                    new Problem(
-                                            EXPIRED, topic, gap.message(topic, each.partition()))));
+            if (!row.isPurgedByStreams()) {
+                each.gaps()
+                        .forEach(gap ->
+                                problems.add(
+                                        new Problem(
+                                                EXPIRED,
+                                                topic,
+                                                gap.message(topic, each.partition()))));
+            }
         }
         return problems;
     }
@@ -271,8 +284,11 @@ public record LinkReports(LinkParts parts, LinkCalls calls) {
 
     private boolean hasGapSince(LinkStatus link, long sinceMs) {
         ConfigurationsImage configs = parts.metadata().image().configs();
-        return link.topics().stream()
-                .flatMap(topic -> parts.metadata().topic(topic.topic()).stream())
+        return link.problems().stream()
+                .filter(problem -> problem.kind().equals(EXPIRED))
+                .flatMap(problem -> Stream.ofNullable(problem.topic()))
+                .distinct()
+                .flatMap(topic -> parts.metadata().topic(topic).stream())
                 .flatMap(topic ->
                         topic.partitions().keySet().stream()
                                 .map(partition -> new PartitionId(topic.id(), partition)))

@@ -71,6 +71,12 @@ public record LinkedTopic(
         return new LinkedTopic(link, sourceTopic, sourceId, state, reason, next, trimmed);
     }
 
+    /// Whether this is a repartition topic of Kafka Streams. Streams deletes each record as soon as
+    /// it is processed, so gaps are usual there, and lost markers do not matter.
+    public boolean isPurgedByStreams() {
+        return sourceTopic.endsWith("-repartition");
+    }
+
     /// Parses nothing, so it suits the write path.
     public static boolean isLinked(ConfigurationsImage configs, Uuid topicId) {
         Map<String, String> rows = ROWS.in(configs);
