@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -137,27 +136,10 @@ public final class Controller implements AutoCloseable {
     private Plan<Registration> registration(MetadataImage image, BrokerIdentity broker) {
         BrokerRegistration known = image.cluster().broker(broker.nodeId());
         Replica replica = new Replica(broker.nodeId(), broker.peerBits());
-        if (known != null
-                && !known.incarnationId().equals(broker.incarnation())
-                && !ShardPlans.replicaOf(known).equals(Optional.of(replica))
-                && sessions.live(broker.nodeId())) {
-            return new Plan<>(
-                    List.of(),
-                    Registration.failed(
-                            new ApiError(
-                                    Errors.DUPLICATE_BROKER_REGISTRATION,
-                                    "another live broker has this id: node.id="
-                                            + broker.nodeId())));
-        }
-        ApiError tooOld = ArchiveAckSupport.checkBroker(image, broker);
-        if (tooOld.isSuccess()) {
-            tooOld = LinkSupport.checkBroker(image, broker);
-        }
-        if (tooOld.isSuccess()) {
-            tooOld = MountChanges.checkBroker(image, broker);
-        }
-        if (tooOld.isFailure()) {
-            return new Plan<>(List.of(), Registration.failed(tooOld));
+        ApiError refusal =
+                MembershipPlans.refusal(image, broker, () -> sessions.live(broker.nodeId()));
+        if (refusal.isFailure()) {
+            return new Plan<>(List.of(), Registration.failed(refusal));
         }
         long epoch = ports.metadata().appliedEnd();
         List<ApiMessageAndVersion> records = new ArrayList<>(MembershipPlans.features(image));
@@ -430,7 +412,7 @@ public final class Controller implements AutoCloseable {
     public CompletableFuture<List<TopicResult>> deleteTopics(
             List<TopicToDelete> topics, long timeoutMs) {
         return queue.submit(
-                        image -> topicPlans.delete(image, topics),
+                        image -> DeletionPlans.delete(image, topics),
                         error ->
                                 topics.stream()
                                         .map(topic -> TopicResult.notDeleted(topic, error))

@@ -312,7 +312,7 @@ public final class LinkedTopicChanges {
                                         && LinkedTopic.of(image.configs(), id)
                                                 .filter(row -> row.state() == State.STOPPED)
                                                 .isPresent()
-                                ? plans.delete(image, List.of(new TopicToDelete.ById(id)))
+                                ? DeletionPlans.delete(image, List.of(new TopicToDelete.ById(id)))
                                 : new Plan<>(List.of(), List.of()),
                 name,
                 Map.of(id, name));

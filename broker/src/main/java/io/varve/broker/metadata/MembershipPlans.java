@@ -6,12 +6,15 @@ import io.varve.manifest.ShardId;
 import io.varve.manifest.metadata.DrainedBrokers;
 import io.varve.manifest.metadata.ShardDirectories;
 import io.varve.manifest.metadata.ShardRow;
+import io.varve.manifest.metadata.ShardRow.Replica;
 import io.varve.manifest.metadata.ShardTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.metadata.BrokerRegistrationChangeRecord;
 import org.apache.kafka.common.metadata.FeatureLevelRecord;
@@ -37,6 +40,29 @@ final class MembershipPlans {
     private static final String MOVES = "varve.partition.moves";
 
     private MembershipPlans() {}
+
+    /// Why a broker may not register: its id is taken, or its version lacks what the cluster uses.
+    ///
+    /// @param live whether the broker that has this id lives
+    static ApiError refusal(MetadataImage image, BrokerIdentity broker, BooleanSupplier live) {
+        BrokerRegistration known = image.cluster().broker(broker.nodeId());
+        Replica replica = new Replica(broker.nodeId(), broker.peerBits());
+        if (known != null
+                && !known.incarnationId().equals(broker.incarnation())
+                && !ShardPlans.replicaOf(known).equals(Optional.of(replica))
+                && live.getAsBoolean()) {
+            return new ApiError(
+                    Errors.DUPLICATE_BROKER_REGISTRATION,
+                    "another live broker has this id: node.id=" + broker.nodeId());
+        }
+        return Stream.of(
+                        ArchiveAckSupport.checkBroker(image, broker),
+                        LinkSupport.checkBroker(image, broker),
+                        MountChanges.checkBroker(image, broker))
+                .filter(ApiError::isFailure)
+                .findFirst()
+                .orElse(ApiError.NONE);
+    }
 
     /// Whether a broker's version can move single partitions.
     static boolean canMove(BrokerRegistration broker) {

@@ -42,7 +42,7 @@ final class RestorePlans {
                             new ApiError(Errors.INVALID_REQUEST, objection.get())));
         }
         Plan<List<TopicResult>> step =
-                plans.delete(
+                DeletionPlans.delete(
                         image,
                         wanted.replaced().stream()
                                 .<TopicToDelete>map(TopicToDelete.ById::new)
