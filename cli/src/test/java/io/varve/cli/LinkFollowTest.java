@@ -103,7 +103,7 @@ class LinkFollowTest {
     }
 
     @Test
-    void recordsThatWereGoneBeforeTheLinkAreNoProblem() throws Exception {
+    void recordsThatWereGoneBeforeTheLinkAreNoProblemAndKeepTheirOffsets() throws Exception {
         source.done("topic create old --partitions 1");
         source.write("old", "gone");
         source.deleteRecords("old", 1);
@@ -112,6 +112,10 @@ class LinkFollowTest {
 
         link.awaitEnd(1);
         assertThat(link.status().findValuesAsText("kind")).doesNotContain("records-expired");
+
+        link.done("delete --yes");
+        here.write("old", "own");
+        assertThat(here.read("old")).containsExactly("own@1");
     }
 
     @Test

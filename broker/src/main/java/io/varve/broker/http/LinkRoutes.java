@@ -28,7 +28,6 @@ public record LinkRoutes(LinkCalls calls, LinkReports reports) {
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration DETACH_LIMIT = Duration.ofSeconds(20);
-    private static final Duration LOOK = Duration.ofMillis(100);
 
     /// @param from `HOST:PORT`, with commas between several
     /// @param settings of Kafka's clients, with stores as PEM text
@@ -211,11 +210,7 @@ public record LinkRoutes(LinkCalls calls, LinkReports reports) {
         }
         List<String> topics = reports.readOnlyTopics(name);
         calls.run(new LinkCommand.Delete(name));
-        for (long looks = DETACH_LIMIT.dividedBy(LOOK);
-                looks > 0 && !reports.readOnlyTopics(name).isEmpty();
-                looks--) {
-            Thread.sleep(LOOK);
-        }
+        reports.awaitWritable(name, DETACH_LIMIT);
         return new DeletedLink(
                 name,
                 visible(query.user(), topics),

@@ -66,7 +66,7 @@ final class LinkFetcher implements Runnable {
         connectNs = parts.nowNs();
     }
 
-    Optional<PartitionLag> lag(FetchParts.Led led) {
+    Optional<SourceLag> lag(FetchParts.Led led) {
         return Optional.ofNullable(partitions.get(led.view().id()))
                 .filter(each -> each.led.equals(led))
                 .map(each -> each.lag);

@@ -9,14 +9,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 
 /// Runs a [LinkFetcher] for each link, and tells how far the partitions of this broker are.
 /// Thread-safe.
 public final class LinkFetchers implements ProgressCalls.Here, AutoCloseable {
-    private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final FetchParts parts;
     private final Executor background;
@@ -76,14 +73,12 @@ public final class LinkFetchers implements ProgressCalls.Here, AutoCloseable {
     }
 
     private PartitionProgress progress(FetchParts.Led led, long sinceNs, long untilNs) {
-        PartitionLag lag =
+        SourceLag lag =
                 running.values().stream()
                         .flatMap(fetcher -> fetcher.lag(led).stream())
                         .findFirst()
-                        .orElseGet(PartitionLag::new);
-        while (!lag.knowsSince(sinceNs) && parts.nowNs() - untilNs < 0) {
-            LockSupport.parkNanos(LOOK_NS);
-        }
+                        .orElseGet(SourceLag::new);
+        lag.awaitAnswer(sinceNs, () -> untilNs - parts.nowNs());
         return lag.progress(led.view(), sinceNs, parts.nowNs(), parts.clock().millis());
     }
 

@@ -3,6 +3,7 @@ package io.varve.broker.link;
 
 import io.varve.broker.link.LinkStatus.Problem;
 import io.varve.broker.link.LinkStatus.State;
+import io.varve.broker.metadata.ClusterMetadata;
 import io.varve.broker.metadata.LinkChanges;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.metadata.LinkAccidents;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongBinaryOperator;
 import java.util.stream.Stream;
@@ -66,6 +68,24 @@ public record LinkReports(LinkParts parts, LinkCalls calls) {
                 .map(LinkedTopic::sourceTopic)
                 .sorted()
                 .toList();
+    }
+
+    /// Returns when the link has no read-only topic, or after the limit.
+    public void awaitWritable(String name, Duration limit) {
+        ClusterMetadata metadata = parts.metadata();
+        long untilNs = parts.nanos().getAsLong() + limit.toNanos();
+        for (long leftNs = limit.toNanos();
+                leftNs > 0;
+                leftNs = untilNs - parts.nanos().getAsLong()) {
+            long applied = metadata.appliedEnd();
+            if (readOnlyTopics(name).isEmpty()) {
+                return;
+            }
+            metadata.whenApplied(applied + 1)
+                    .copy()
+                    .completeOnTimeout(metadata.image(), leftNs, TimeUnit.NANOSECONDS)
+                    .join();
+        }
     }
 
     /// The name of the link that a topic follows.

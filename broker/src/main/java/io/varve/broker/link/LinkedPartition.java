@@ -35,7 +35,7 @@ final class LinkedPartition {
     final FetchParts parts;
     final FetchParts.Led led;
     final TopicPartition name;
-    final PartitionLag lag = new PartitionLag();
+    final SourceLag lag = new SourceLag();
 
     private LinkedTopic topic;
     private LinkAccidents stored = LinkAccidents.NONE;
@@ -249,7 +249,7 @@ final class LinkedPartition {
     void sourceIsShort() {
         long sinceNs = shortSinceNs.orElse(parts.nowNs());
         shortSinceNs = OptionalLong.of(sinceNs);
-        if (parts.nowNs() - sinceNs < PartitionLag.PATIENCE_NS) {
+        if (parts.nowNs() - sinceNs < SourceLag.PATIENCE_NS) {
             refused(Errors.OFFSET_OUT_OF_RANGE);
         } else {
             truncated("its log ends before the copy's");

@@ -47,7 +47,7 @@ final class SourceConnections implements AutoCloseable {
         return metadata.refusal()
                 .or(() ->
                         Time.SYSTEM.milliseconds() - metadata.answeredMs() > SILENCE_MAX_MS
-                                ? Optional.of(PartitionLag.SILENT)
+                                ? Optional.of(SourceLag.SILENT)
                                 : Optional.empty());
     }
 

@@ -6,12 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /// What the fetcher of one linked partition has seen of the source, for status. Times are in
 /// nanoseconds of one clock. Thread-safe.
-final class PartitionLag {
+final class SourceLag {
     /// Trouble that an election ends is not named before this time.
     static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(10);
 
@@ -48,6 +49,7 @@ final class PartitionLag {
     synchronized void saw(long askedNs, long sourceEnd, long copyEnd, boolean continues) {
         newest = new Sample(askedNs, sourceEnd);
         confirmed = continues;
+        notifyAll();
         if (trouble == null) {
             wellNs = askedNs;
         }
@@ -84,13 +86,20 @@ final class PartitionLag {
         boolean isNew = trouble == null || trouble.kind() != accident.kind();
         trouble = accident;
         urgent = isUrgent;
+        notifyAll();
         confirmed = false;
         return isUrgent && isNew;
     }
 
-    /// Whether waiting brings no better answer to a question of that time.
-    synchronized boolean knowsSince(long sinceNs) {
-        return !fetching || urgent || confirms(sinceNs);
+    /// Waits until the source has answered a request sent after that time, or cannot.
+    synchronized void awaitAnswer(long sinceNs, LongSupplier leftNs) {
+        try {
+            while (fetching && !urgent && !confirms(sinceNs) && leftNs.getAsLong() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, leftNs.getAsLong());
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private boolean confirms(long sinceNs) {
