@@ -117,14 +117,16 @@ class SecondSiteIT {
                             "1",
                             "archive.interval.ms",
                             "1500",
+                            "log.retention.check.interval.ms",
+                            "2000",
                             "archive.direct.bytes",
                             "20000",
                             "archive.segment.age.ms",
-                            "15000",
+                            "8000",
                             "archive.delete.grace.ms",
-                            "15000",
+                            "8000",
                             "restore.window.ms",
-                            "15000")
+                            "8000")
                     .forEach(broker::with);
             broker.start();
             Cluster.createTopic(broker.kafka(), "orders", 2);
