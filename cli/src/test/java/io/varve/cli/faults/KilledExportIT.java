@@ -165,11 +165,11 @@ class KilledExportIT {
     }
 
     private static long written(KafkaConsumer<byte[], byte[]> consumer) {
-        return consumer.partitionsFor(TOPIC).isEmpty()
-                ? 0
-                : consumer.endOffsets(PARTITIONS).values().stream()
-                        .mapToLong(Long::longValue)
-                        .sum();
+        if (consumer.partitionsFor(TOPIC).isEmpty()) {
+            return 0;
+        }
+        consumer.assign(PARTITIONS);
+        return consumer.endOffsets(PARTITIONS).values().stream().mapToLong(Long::longValue).sum();
     }
 
     private void checkRecords(KafkaConsumer<byte[], byte[]> consumer) {
