@@ -4,6 +4,7 @@ package io.varve.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -13,6 +14,7 @@ import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -159,6 +161,33 @@ class LinkFollowTest {
         TopicClients.send(producer, link.name(), "open");
         source.deleteRecords(link.name(), 2);
         link.done("resume");
+    }
+
+    @Test
+    @Tag("long")
+    @Tag("turn-2")
+    void partitionsAndSettingsFollowAndADeletionOnlyIfAsked() throws Exception {
+        WatchedLink backup = link("stays");
+        source.done("topic create goes --partitions 1");
+        WatchedLink mirror =
+                WatchedLink.create(here, "goes", source.broker().kafka() + " --follow-deletes");
+        source.write("stays", "a");
+        source.done("topic add-partitions stays --partitions 3");
+        source.done("topic alter stays --config retention.ms=999999999999");
+        await().untilAsserted(() -> {
+            JsonNode topic = here.json("topic-describe", "topic describe stays");
+            assertThat(topic.get("partitions")).hasSize(3);
+            assertThat(topic.at("/configs/retention.ms").asText()).isEqualTo("999999999999");
+        });
+        backup.awaitEnd(1);
+
+        source.done("topic delete stays --yes");
+        source.done("topic delete goes --yes");
+
+        await().until(() -> mirror.status().get("topics").isEmpty());
+        assertThat(here.done("topic list").out()).doesNotContain("goes");
+        backup.awaitProblem("topic-deleted", "its records are still here");
+        assertThat(here.read("stays")).containsExactly("a@0");
     }
 
     @Test

@@ -187,7 +187,7 @@ final class FollowedTopics {
                     && !link.promoted()
                     && row.reason().startsWith(DELETED)
                     && nowNs - absent.getOrDefault(id, nowNs) >= ABSENT_TO_DELETE.toNanos()
-                    && changes.delete(id, row.sourceTopic()).join().stream()
+                    && changes.delete(id).join().stream()
                             .anyMatch(result -> result.error().isSuccess())) {
                 LOG.warn(
                         "topic is deleted, as at the source of its link: link={}, topic={}",

@@ -411,8 +411,16 @@ public final class Controller implements AutoCloseable {
     /// partitions go; at most after `timeoutMs` with REQUEST_TIMED_OUT: the deletion goes on.
     public CompletableFuture<List<TopicResult>> deleteTopics(
             List<TopicToDelete> topics, long timeoutMs) {
+        return deleteTopicsIf(_ -> true, topics, timeoutMs);
+    }
+
+    /// Gives no results when the condition does not hold.
+    CompletableFuture<List<TopicResult>> deleteTopicsIf(
+            Predicate<MetadataImage> wanted, List<TopicToDelete> topics, long timeoutMs) {
         return queue.submit(
-                        image -> DeletionPlans.delete(image, topics),
+                        image ->
+                                DeletionPlans.delete(
+                                        image, wanted.test(image) ? topics : List.of()),
                         error ->
                                 topics.stream()
                                         .map(topic -> TopicResult.notDeleted(topic, error))
@@ -428,18 +436,11 @@ public final class Controller implements AutoCloseable {
                     return bounded(finishDeletions(names, done.endOffset()), false, timeoutMs)
                             .thenCompose(this::knownEverywhere)
                             .thenApply(all ->
-                                    done.result().stream()
-                                            .map(result ->
-                                                    !result.ok() || all
-                                                            ? result
-                                                            : result.withError(
-                                                                    new ApiError(
-                                                                            Errors
-                                                                                    .REQUEST_TIMED_OUT,
-                                                                            "topic was deleted, but its partitions are not closed yet: topic="
-                                                                                    + result
-                                                                                            .name())))
-                                            .toList());
+                                    all
+                                            ? done.result()
+                                            : done.result().stream()
+                                                    .map(DeletionPlans::unfinished)
+                                                    .toList());
                 });
     }
 

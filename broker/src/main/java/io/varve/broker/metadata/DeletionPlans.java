@@ -14,6 +14,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.metadata.RemoveTopicRecord;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
@@ -70,6 +71,17 @@ final class DeletionPlans {
             }
         }
         return new Plan<>(records, results);
+    }
+
+    /// The answer for a deletion that goes on after its time limit.
+    static TopicResult unfinished(TopicResult result) {
+        return result.ok()
+                ? result.withError(
+                        new ApiError(
+                                Errors.REQUEST_TIMED_OUT,
+                                "topic was deleted, but its partitions are not closed yet: topic="
+                                        + result.name()))
+                : result;
     }
 
     private static TopicResult unknown(TopicToDelete named) {

@@ -61,6 +61,8 @@ public final class LinkedTopicChanges {
     private static final Set<String> SET_IF_COMPACTED =
             Set.of("delete.retention.ms", "min.compaction.lag.ms");
 
+    private static final long DELETION_MS = 10_000;
+
     private final Controller controller;
     private final BrokerConfig config;
     private final TopicConfigs topicConfigs;
@@ -305,17 +307,15 @@ public final class LinkedTopicChanges {
     }
 
     /// Deletes a topic whose source is gone, if it is still stopped.
-    public CompletableFuture<List<TopicResult>> delete(Uuid id, String name) {
-        return controller.replaceTopics(
+    public CompletableFuture<List<TopicResult>> delete(Uuid id) {
+        return controller.deleteTopicsIf(
                 image ->
                         config.topics().deletable()
-                                        && LinkedTopic.of(image.configs(), id)
-                                                .filter(row -> row.state() == State.STOPPED)
-                                                .isPresent()
-                                ? DeletionPlans.delete(image, List.of(new TopicToDelete.ById(id)))
-                                : new Plan<>(List.of(), List.of()),
-                name,
-                Map.of(id, name));
+                                && LinkedTopic.of(image.configs(), id)
+                                        .filter(row -> row.state() == State.STOPPED)
+                                        .isPresent(),
+                List.of(new TopicToDelete.ById(id)),
+                DELETION_MS);
     }
 
     /// Makes topics writable: all of them, or none if one is in another state by now.
