@@ -18,7 +18,6 @@ import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.PutMode;
-// of a copy of real brokers.
 import io.varve.objectstore.StoreOperation;
 import io.varve.objectstore.UnwritableObjectStore;
 import io.varve.objectstore.faulty.Fault;
@@ -51,6 +50,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A copy that follows its source through accidents. `EveryMomentIsACrashTest` restores the moments
+/// of a copy of real brokers.
 class FollowingCopyTest {
     @TempDir Path folder;
     private LivedCluster lived;

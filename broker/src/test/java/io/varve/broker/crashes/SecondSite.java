@@ -15,8 +15,6 @@ import io.varve.objectstore.ObjectSlice;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.PutMode;
-// between any two requests of the copier, which is also stopped, and stays away for a while. Owner:
-// the test's thread.
 import io.varve.objectstore.UnwritableObjectStore;
 import io.varve.objectstore.memory.MemoryObjectStore;
 import io.varve.recovery.Finding;
@@ -41,6 +39,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.random.RandomGenerator;
 
 /// Replays a bucket's history under a copier, and keeps the history of the copy. The source goes on
+/// between any two requests of the copier, which is also stopped, and stays away for a while.
+/// Owner: the test's thread.
 final class SecondSite {
     /// The stores' time for a life, however many changes it has. A pass waits for a whole second.
     private static final Duration LIFE = Duration.ofSeconds(50);

@@ -43,7 +43,8 @@ class ShardCallsTest {
                         "file:///bucket",
                         5,
                         Optional.of(new HostPort("::1", 9192)),
-                        true);
+                        true,
+                        7);
         List<Integer> askers = new ArrayList<>();
         handlers.putAll(
                 Hello.handler(asker -> {

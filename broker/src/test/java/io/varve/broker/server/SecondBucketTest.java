@@ -27,13 +27,13 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-// load.
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The controller's copy, and a broker that moves to it. `SecondSiteIT` has three brokers under
+/// load.
 class SecondBucketTest {
     @TempDir Path folder;
 

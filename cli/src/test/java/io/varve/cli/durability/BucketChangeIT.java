@@ -2,7 +2,6 @@
 package io.varve.cli.durability;
 
 import static org.assertj.core.api.Assertions.assertThat;
-// copy by the steps of docs/second-site.md. Prints the producer's pause.
 
 import io.varve.manifest.copy.CopyLog;
 import io.varve.objectstore.ObjectStore;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three brokers under load copy their encrypted bucket, lose their controller, and move to the
+/// copy by the steps of docs/second-site.md. Prints the producer's pause.
 @Tag("long")
 class BucketChangeIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);

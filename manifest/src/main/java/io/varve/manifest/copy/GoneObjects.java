@@ -15,13 +15,13 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
-// deleted (docs/formats/copy-v1.md). Immutable.
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /// The objects of a copy that its source no longer has, each with the time from which it may be
+/// deleted (docs/formats/copy-v1.md). Immutable.
 public final class GoneObjects {
     public static final String KEY = CopyState.FOLDER + "gone.json";
     private static final String FORMAT = "varve-copy-gone";

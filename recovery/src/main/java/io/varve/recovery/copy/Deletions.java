@@ -10,10 +10,10 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-// window. Owner: one thread.
 import java.util.stream.LongStream;
 
 /// Collects the objects that one pass finds in the copy only, and tells which have waited for their
+/// window. Owner: one thread.
 final class Deletions {
     /// At 8 bytes each. Further ones begin to wait when these have gone.
     private static final int WAITING_MAX = 1_000_000;

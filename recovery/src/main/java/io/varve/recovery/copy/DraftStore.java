@@ -12,13 +12,13 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-// Thread-safe.
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /// A bucket as it would be without some objects, and with other bytes in some. Only for reading.
+/// Thread-safe.
 final class DraftStore extends ForwardingObjectStore {
     private final ObjectStore bucket;
     private final Predicate<String> hidden;

@@ -9,7 +9,6 @@ import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.retired.KeyHashes;
 import io.varve.manifest.retired.RetiredList;
 import io.varve.manifest.whole.WholeObjects;
-// copy over. Nothing names them, so most would stay for ever. Stateless.
 import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
@@ -23,6 +22,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Hands the objects that were still waiting for their deletion to the cluster that has taken a
+/// copy over. Nothing names them, so most would stay for ever. Stateless.
 public final class Leftovers {
     /// Of one list of retired objects.
     private static final int ROWS_MAX = 500;

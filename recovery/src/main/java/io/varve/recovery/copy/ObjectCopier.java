@@ -16,7 +16,6 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-// it. Thread-safe.
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -28,6 +27,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// Copies single objects between two buckets. Each is checked before its put, and read back after
+/// it. Thread-safe.
 final class ObjectCopier {
     /// Of one read. Larger objects go through a file.
     private static final int CHUNK_BYTES = 4 << 20;
