@@ -30,13 +30,13 @@ public final class MemoryBudget {
         /// Records that were read for members of share groups.
         SHARE_ANSWERS(2, 2 * MIB, 256 * MIB),
         /// Bytes from the bucket, including those on their way and those of [#READ_AHEAD].
-        CHUNKS(25, 24 * MIB, 1024 * MIB),
+        CHUNKS(24, 24 * MIB, 1024 * MIB),
         /// Of the chunks, those that no reader has passed yet.
         READ_AHEAD(17, 12 * MIB, 768 * MIB),
         /// Indexes of segments and journals, and manifests.
         INDEXES(5, 6 * MIB, 512 * MIB),
         /// The newest frames of all shards.
-        FRAMES(5, 4 * MIB, 1024 * MIB),
+        FRAMES(4, 4 * MIB, 1024 * MIB),
         /// Frames that came from leaders and wait for their entries of Raft.
         RAFT(5, 8 * MIB, 256 * MIB),
         /// Records in journals that are being collected or put.
@@ -44,7 +44,7 @@ public final class MemoryBudget {
         /// What the archiver's jobs are reading from the bucket.
         ARCHIVER(4, 4 * MIB, 256 * MIB),
         /// Answers from the sources of links that are not applied yet. Less than a shard's queue.
-        LINKS(4, 4 * MIB, 48 * MIB),
+        LINKS(2, 2 * MIB, 48 * MIB),
         /// Tables of keys of partitions that are being compacted.
         COMPACTION(5, 4 * MIB, 256 * MIB);
 

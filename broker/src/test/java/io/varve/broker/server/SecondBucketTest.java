@@ -32,7 +32,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The controller's copy, and a broker that moves to it. `SecondSiteIT` has three brokers under
+/// The controller's copy, and a broker that moves to it. `BucketChangeIT` has three brokers under
 /// load.
 class SecondBucketTest {
     @TempDir Path folder;
