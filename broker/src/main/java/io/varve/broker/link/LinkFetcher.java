@@ -81,7 +81,7 @@ final class LinkFetcher implements Runnable {
         while (!ended) {
             try {
                 step();
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 LOG.error("fetcher of a link failed, and begins again: link={}", link.name(), e);
                 fail(
                         new Accident(
