@@ -55,6 +55,21 @@ final class ClusterEvents {
         bucket.journal(0);
     }
 
+    /// Records a tick with the journals that are in the bucket, and no other metadata.
+    static void tickBegunAt(BucketBuilder bucket, long timeMs) throws IOException {
+        SortedMap<ShardId, Long> ends = new TreeMap<>();
+        bucket.shards
+                .tailMap(1)
+                .values()
+                .forEach(shard -> ends.put(shard.id, shard.journaledIndex));
+        bucket.metadata(
+                List.of(
+                        new Tick(timeMs, bucket.clock.millis() - timeMs + 1, ends)
+                                .record()
+                                .message()));
+        bucket.journal(0);
+    }
+
     /// Gives the cluster a restore window that has always been in force.
     static void window(BucketBuilder bucket, Duration window) throws IOException {
         setting(

@@ -138,6 +138,28 @@ class TimelineTest {
     }
 
     @Test
+    void theWayBackIsNotATickThatBeganAMillisecondBeforeTheMistake() throws Exception {
+        bucket.moveLogStart("orders", 0, 4);
+        bucket.journalAll();
+        ClusterEvents.tickBegunAt(bucket, clock.millis() - 1);
+        tick();
+        long resetMs = clock.millis();
+        bucket.commitOffset("g", "orders", 0, 2);
+        bucket.journalAll();
+        ClusterEvents.tickBegunAt(bucket, resetMs - 1);
+
+        List<Event> events = events();
+
+        assertThat(before(events.get(0)).partition("orders", 0).orElseThrow().logStart()).isZero();
+        assertThat(
+                        PastOffsets.read(store, "g", events.get(1).before())
+                                .offsets()
+                                .getFirst()
+                                .offset())
+                .isEqualTo(8);
+    }
+
+    @Test
     void retentionIsToldFromDeleteRecordsAndSummedUp() throws Exception {
         for (int hour = 1; hour <= 5; hour++) {
             bucket.append("logs", 0, 10);

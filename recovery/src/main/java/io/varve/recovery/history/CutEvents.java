@@ -6,7 +6,6 @@ import io.varve.manifest.PartitionId;
 import io.varve.manifest.ShardId;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.key.ObjectName;
-import io.varve.manifest.metadata.Tick;
 import io.varve.manifest.whole.WholeObjects;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
@@ -21,8 +20,6 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
-import org.apache.kafka.common.metadata.ConfigRecord;
 
 /// Makes events of the moved log starts of a span: one for each DeleteRecords of a topic, and one
 /// for all that retention has done under the same settings. Owner: the caller's thread.
@@ -173,14 +170,8 @@ final class CutEvents {
                                         .add(moves)));
         span.readMetadata(
                 store,
-                Instant.MAX,
                 (_, records) ->
-                        records.stream()
-                                .flatMap(record ->
-                                        record instanceof ConfigRecord config
-                                                        && Tick.isRecord(config)
-                                                ? Stream.of(Tick.fromLine(config.value()))
-                                                : Stream.empty())
+                        TickTimes.ticksIn(records)
                                 .forEach(tick ->
                                         tick.ends()
                                                 .forEach((shard, end) -> {

@@ -64,6 +64,11 @@ public record Event(
         return new Event(time, kind, topic, group, changed, what, count, lastTime, offsets, before);
     }
 
+    Event withBefore(Instant earlier) {
+        return new Event(
+                time, kind, topic, group, setting, what, count, lastTime, offsets, earlier);
+    }
+
     /// This one and a later one together.
     Event plus(Event later) {
         return new Event(

@@ -12,7 +12,6 @@ import io.varve.recovery.snapshot.BucketSnapshot;
 import io.varve.recovery.snapshot.Lineage;
 import io.varve.recovery.snapshot.Moment;
 import io.varve.recovery.snapshot.TickFinder;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -55,11 +54,10 @@ record Span(BucketSnapshot first, BucketSnapshot last) {
         void take(long timeMs, List<ApiMessage> records);
     }
 
-    /// Gives the metadata's changes within the span, up to a time.
+    /// Gives the metadata's changes within the span.
     ///
     /// @throws CorruptObjectException some are lost or damaged
-    void readMetadata(ObjectStore store, Instant until, MetadataSink sink)
-            throws ObjectStoreException {
+    void readMetadata(ObjectStore store, MetadataSink sink) throws ObjectStoreException {
         PartitionPlan log = last.metadataPartition().orElse(null);
         if (log != null) {
             WrittenBatches.readServed(
@@ -76,7 +74,7 @@ record Span(BucketSnapshot first, BucketSnapshot last) {
                                                             .message()));
                             sink.take(batch.maxTimestampMs(), records);
                         }
-                        return !Instant.ofEpochMilli(batch.maxTimestampMs()).isAfter(until);
+                        return true;
                     });
         }
     }

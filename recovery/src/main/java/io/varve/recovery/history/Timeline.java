@@ -88,6 +88,7 @@ public record Timeline(
                                         Collections.max(List.of(asked.since(), times.from())),
                                         asked.until(),
                                         asked.topics()));
+        TickTimes ticks = new TickTimes();
         for (int i = 0; i < generations.size() && times != null; i++) {
             Generation generation = generations.get(i);
             Instant ended = i + 1 < generations.size() ? generations.get(i + 1).began() : null;
@@ -107,7 +108,7 @@ public record Timeline(
             }
             if ((ended == null || !ended.isBefore(events.query().since()))
                     && (generation.began() == null || !generation.began().isAfter(asked.until()))) {
-                readEvents(store, generation.number(), newest, times, events);
+                readEvents(store, generation.number(), newest, times, events, ticks);
             }
         }
         List<DeletedTopic> deleted =
@@ -118,7 +119,7 @@ public record Timeline(
                 times == null ? List.of() : ownWindows(newest, times, deleted, asked),
                 PointSummary.readAll(store).points(),
                 deleted,
-                events.sorted(),
+                ticks.avoidedBy(events.sorted()),
                 events.dropped(),
                 events.notes());
     }
@@ -178,7 +179,8 @@ public record Timeline(
             int generation,
             BucketSnapshot newest,
             RestorableTimes times,
-            Events events)
+            Events events,
+            TickTimes ticks)
             throws ObjectStoreException {
         try {
             TickFinder finder = new TickFinder(store);
@@ -193,7 +195,15 @@ public record Timeline(
                                     ? newest
                                     : BucketSnapshot.outline(store, finder.lastOf(generation)));
             MetadataEvents metadata = new MetadataEvents(span, events, times.ranUntil());
-            span.readMetadata(store, events.query().until(), metadata::take);
+            // To the end: a tick's record comes later than its time.
+            span.readMetadata(
+                    store,
+                    (timeMs, records) -> {
+                        ticks.take(records);
+                        if (!Instant.ofEpochMilli(timeMs).isAfter(events.query().until())) {
+                            metadata.take(timeMs, records);
+                        }
+                    });
             new CutEvents(store, span, metadata, events).read();
             ParallelReads.map(
                     OFFSETS_AT_ONCE,
