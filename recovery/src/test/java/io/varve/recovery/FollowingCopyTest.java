@@ -42,6 +42,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -248,6 +249,27 @@ class FollowingCopyTest {
         damage(segment);
         assertThat(follower.once().problems()).isEmpty();
         requireAllInTheCopy();
+    }
+
+    @Test
+    void aNewLossDoesNotTakeThePlaceOfAnAcceptedOne() throws Exception {
+        String first = AuditedBuckets.firstSegment(lived.cluster, "orders");
+        byte[] bytes = WholeObjects.read(lived.store, first);
+        var _ = lived.store.delete(List.of(first));
+        assertThat(new ClusterCopy(lived.store, target, options(true)).once().losses()).hasSize(1);
+        assertThat(follower.once().losses()).hasSize(1);
+
+        lived.store.put(first, ObjectBody.of(bytes), PutMode.IF_ABSENT);
+        lived.cluster.createTopic("late", 1, Map.of());
+        for (int i = 0; i < 2; i++) {
+            lived.cluster.append("late", 0, 1);
+            lived.cluster.journalAll();
+            lived.cluster.segment(lived.cluster.id("late", 0));
+        }
+        String second = AuditedBuckets.firstSegment(lived.cluster, "late");
+        var _ = lived.store.delete(List.of(second));
+
+        assertThatThrownBy(follower::once).hasMessageContainingAll(second, "--accept-loss");
     }
 
     @Test

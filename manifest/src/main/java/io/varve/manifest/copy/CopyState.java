@@ -58,13 +58,18 @@ public record CopyState(
     /// @param untilMs journals from before this time are there
     /// @param listedMs all objects from before this time are there
     /// @param generation the highest that is claimed
-    /// @param losses findings of a restore's plan that an operator has accepted
+    /// @param losses sums of the findings of a restore's plan that an operator has accepted
     /// @param stopped if all brokers had stopped before `listedMs`: when each peer did
     public record Reached(
-            long untilMs, long listedMs, int generation, int losses, Map<String, Long> stopped) {
-        public static final Reached NOTHING = new Reached(0, 0, 0, 0, Map.of());
+            long untilMs,
+            long listedMs,
+            int generation,
+            List<Integer> losses,
+            Map<String, Long> stopped) {
+        public static final Reached NOTHING = new Reached(0, 0, 0, List.of(), Map.of());
 
         public Reached {
+            losses = List.copyOf(losses);
             stopped = Map.copyOf(stopped);
         }
 
@@ -92,8 +97,10 @@ public record CopyState(
                         .put("sinceMs", origin.sinceMs())
                         .put("untilMs", reached.untilMs())
                         .put("listedMs", reached.listedMs())
-                        .put("generation", reached.generation())
-                        .put("losses", reached.losses());
+                        .put("generation", reached.generation());
+        ArrayNode losses = node.putArray("losses");
+        reached.losses()
+                .forEach(sum -> losses.addObject().put("sum", HexFormat.of().toHexDigits(sum)));
         ArrayNode peers = node.putArray("stopped");
         new TreeMap<>(reached.stopped())
                 .forEach((peer, atMs) -> peers.addObject().put("peer", peer).put("atMs", atMs));
@@ -121,7 +128,7 @@ public record CopyState(
                                 in.i64("untilMs"),
                                 in.i64("listedMs"),
                                 in.i32("generation"),
-                                in.i32("losses"),
+                                in.list("losses", row -> row.hex32("sum")),
                                 stopped),
                         in.list("objects", row -> ObjectKeys.check(row.text("key")))));
     }

@@ -105,7 +105,7 @@ public final class GoldenObjects {
                                         1_767_225_660_000L,
                                         1_767_225_630_000L,
                                         1,
-                                        0,
+                                        List.of(0x1234abcd),
                                         Map.of("1-0123", 1_767_225_620_000L)),
                                 List.of("shards/1/0-0/journal/00000000000000000020"))
                         .encode());

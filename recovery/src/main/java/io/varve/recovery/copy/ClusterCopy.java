@@ -213,8 +213,7 @@ public final class ClusterCopy {
             FullPass.Draft draft = pass.draft();
             List<String> now = draft.check().losses();
             boolean lasting = !now.isEmpty() && Set.copyOf(losses).containsAll(now);
-            if (now.size() <= into.state().reached().losses()
-                    || (lasting && options.acceptLoss())) {
+            if (draft.check().isAcceptedIn(into.state()) || (lasting && options.acceptLoss())) {
                 pass.commit(draft);
                 committed(pass, into, began);
                 return new Whole(

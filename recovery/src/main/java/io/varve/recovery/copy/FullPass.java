@@ -240,7 +240,7 @@ final class FullPass {
                     Set.of());
         }
         RestoreCheck all = without(Set.of());
-        if (all.losses().size() > target.state().reached().losses()) {
+        if (!all.isAcceptedIn(target.state())) {
             // After a long break, old journals may end where the source's no longer begin.
             RestoreCheck fewer =
                     deletions.ofShards().isEmpty() ? all : without(deletions.ofShards());
@@ -289,11 +289,7 @@ final class FullPass {
         }
         var reached =
                 new CopyState.Reached(
-                        cutoff.ms(),
-                        cutoff.ms(),
-                        generation,
-                        draft.check().losses().size(),
-                        Map.of());
+                        cutoff.ms(), cutoff.ms(), generation, draft.check().lossSums(), Map.of());
         List<String> leaving = List.copyOf(draft.leaving());
         target.commit(reached, leaving);
         for (Map.Entry<String, byte[]> document : lastDocuments.entrySet()) {

@@ -2,6 +2,7 @@
 package io.varve.recovery.copy;
 
 import io.varve.manifest.CorruptObjectException;
+import io.varve.manifest.copy.CopyState;
 import io.varve.manifest.metadata.RestoreWindow;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
@@ -9,11 +10,14 @@ import io.varve.recovery.Finding;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.snapshot.BucketSnapshot;
 import io.varve.recovery.snapshot.Moment;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.zip.CRC32C;
 
 /// What a restore would make of a bucket, in brief. Immutable.
 ///
@@ -28,6 +32,23 @@ record RestoreCheck(
         Optional<Instant> restoredUntil,
         long windowMs) {
     private static final long DEFAULT_WINDOW_MS = Duration.ofDays(1).toMillis();
+
+    /// Names the losses in the state of a copy.
+    List<Integer> lossSums() {
+        return losses.stream()
+                .map(loss -> {
+                    CRC32C sum = new CRC32C();
+                    sum.update(loss.getBytes(StandardCharsets.UTF_8));
+                    return (int) sum.getValue();
+                })
+                .toList();
+    }
+
+    /// Whether each loss was accepted before. Two holes in one partition have the same text.
+    boolean isAcceptedIn(CopyState state) {
+        List<Integer> accepted = state.reached().losses();
+        return losses.size() <= accepted.size() && Set.copyOf(accepted).containsAll(lossSums());
+    }
 
     /// For a bucket that cannot be read.
     static RestoreCheck unplanned(List<String> losses) {
