@@ -311,6 +311,18 @@ tests:
         exp_samples:
           - { value: 1, labels: 'ALERTS{alertname="VarveLinkFallsBehind",alertstate="firing",severity="warning",job="varve",link="l"}' }
 
+  - name: VarveMountFails
+    interval: 1m
+    input_series:
+      - { series: 'varve_mounts_failing{job="varve",instance="a"}', values: 0 1x10 }
+      - { series: 'varve_ready{job="varve",instance="b"}', values: 1x30 }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 5m, exp_samples: [] }
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 6m
+        exp_samples:
+          - { value: 1, labels: 'ALERTS{alertname="VarveMountFails",alertstate="firing",severity="warning",job="varve",instance="a"}' }
+
   - name: VarveGroupFallsBehind
     interval: 1m
     input_series:

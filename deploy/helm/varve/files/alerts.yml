@@ -216,6 +216,14 @@ groups:
           summary: "Link {{ $labels.link }} is {{ $value | humanizeDuration }} behind."
           remedy: "`varve link status` shows the topics, and whether the link is paused. Keep the source's retention above the lag."
           docs: docs/migration.md#lag
+      - alert: VarveMountFails
+        expr: varve_mounts_failing > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A mounted topic on {{ $labels.instance }} does not follow its writer."
+          remedy: "`varve mounts` names the topic and the cause."
+          docs: docs/mounts.md#what-happens-at-the-writer
 
   - name: varve-groups
     rules:
