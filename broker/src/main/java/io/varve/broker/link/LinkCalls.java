@@ -3,13 +3,11 @@ package io.varve.broker.link;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.broker.metadata.Controller;
 import io.varve.broker.peers.ControllerLink;
+import io.varve.broker.peers.PeerJson;
 import io.varve.broker.raft.PeerHandler;
 import io.varve.broker.security.Causes;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
@@ -33,8 +31,6 @@ public record LinkCalls(
     private static final Duration COMMAND_LIMIT = Duration.ofSeconds(90);
     private static final Duration FINDINGS_LIMIT = Duration.ofSeconds(2);
     private static final int DONE = 200;
-    private static final ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     private record Outcome(int status, String message) {}
 
@@ -46,7 +42,7 @@ public record LinkCalls(
         try {
             Outcome outcome =
                     read(
-                            link.askOther(COMMAND, write(command), COMMAND_LIMIT).get(),
+                            link.askOther(COMMAND, PeerJson.write(command), COMMAND_LIMIT).get(),
                             Outcome.class);
             if (outcome.status() != DONE) {
                 throw new LinkRefusal(outcome.status(), outcome.message());
@@ -90,7 +86,7 @@ public record LinkCalls(
         return question ->
                 controller.active()
                         ? CompletableFuture.supplyAsync(
-                                () -> write(answer.apply(question)), background)
+                                () -> PeerJson.write(answer.apply(question)), background)
                         : CompletableFuture.failedFuture(
                                 new NotControllerException("this broker is not the controller"));
     }
@@ -109,19 +105,11 @@ public record LinkCalls(
         }
     }
 
-    private static byte[] write(Object value) {
-        try {
-            return JSON.writeValueAsBytes(value);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     /// The parser's message could quote a secret.
     private static <T> T read(byte[] json, Class<T> type) {
         try {
-            return JSON.readValue(json, type);
-        } catch (IOException _) {
+            return PeerJson.read(json, type);
+        } catch (UncheckedIOException _) {
             throw new IllegalArgumentException(
                     "message about a link cannot be read: type=" + type.getSimpleName());
         }

@@ -7,6 +7,7 @@ import io.varve.manifest.PartitionId;
 import io.varve.manifest.metadata.LinkAccidents;
 import io.varve.manifest.metadata.LinkRow;
 import io.varve.manifest.metadata.LinkedTopic;
+import io.varve.manifest.metadata.Tick;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -127,8 +128,9 @@ final class LinkFetcher implements Runnable {
     @SuppressWarnings("ReferenceEquality") // images are replaced, and large
     private void look() {
         ConfigurationsImage newest = parts.metadata().image().configs();
-        if (newest != configs) {
-            configs = newest;
+        boolean changed = newest != configs && !Tick.isOnlyChange(configs, newest);
+        configs = newest;
+        if (changed) {
             topics = LinkedTopic.ofLink(newest, link.name());
             LinkRow next = LinkRow.of(newest, link.name()).orElse(link);
             if (!next.source().equals(link.source())) {
@@ -139,7 +141,7 @@ final class LinkFetcher implements Runnable {
             return;
         }
         lookedNs = parts.nowNs();
-        followLeaders();
+        followLeaders(changed);
         report();
         Set<String> names =
                 partitions.values().stream()
@@ -156,7 +158,7 @@ final class LinkFetcher implements Runnable {
         }
     }
 
-    private void followLeaders() {
+    private void followLeaders(boolean rowsChanged) {
         partitions.forEach((id, partition) -> {
             if (!topics.containsKey(id.topicId())
                     || !parts.led(id).equals(Optional.of(partition.led))) {
@@ -172,6 +174,9 @@ final class LinkFetcher implements Runnable {
                             .orElse(0);
             for (int number = 0; number < count; number++) {
                 var id = new PartitionId(topicId, number);
+                if (!rowsChanged && partitions.containsKey(id)) {
+                    continue;
+                }
                 LinkedPartition partition =
                         partitions.computeIfAbsent(
                                 id,

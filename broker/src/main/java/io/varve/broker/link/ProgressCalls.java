@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.link;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.broker.config.HostPort;
+import io.varve.broker.peers.PeerJson;
 import io.varve.broker.peers.ShardLeaders;
 import io.varve.broker.raft.PeerClient;
 import io.varve.broker.raft.PeerHandler;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.metadata.LinkAccidents;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,9 +43,6 @@ public final class ProgressCalls {
 
     /// With a message each, so many fit into one answer between brokers.
     private static final int PARTITIONS_PER_CALL = 2_000;
-
-    private static final ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     /// The partitions that this broker leads.
     @FunctionalInterface
@@ -141,13 +136,7 @@ public final class ProgressCalls {
         }
         Duration limit = fresh ? ANSWER_LIMIT.plus(FRESH_LIMIT) : ANSWER_LIMIT;
         return client.ask(address.get().toString(), METHOD, question.array(), limit)
-                .thenApply(answer -> {
-                    try {
-                        return List.of(JSON.readValue(answer, PartitionProgress[].class));
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
-                });
+                .thenApply(answer -> List.of(PeerJson.read(answer, PartitionProgress[].class)));
     }
 
     private CompletableFuture<byte[]> answer(ByteBuffer question) {
@@ -157,13 +146,6 @@ public final class ProgressCalls {
             Uuid topic = new Uuid(question.getLong(), question.getLong());
             partitions.add(new PartitionId(topic, question.getInt()));
         }
-        return here.of(partitions, fresh)
-                .thenApply(answers -> {
-                    try {
-                        return JSON.writeValueAsBytes(answers);
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
-                });
+        return here.of(partitions, fresh).thenApply(PeerJson::write);
     }
 }

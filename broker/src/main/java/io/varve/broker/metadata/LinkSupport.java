@@ -3,12 +3,10 @@ package io.varve.broker.metadata;
 
 import io.varve.manifest.metadata.LinkRow;
 import io.varve.manifest.metadata.LinkedTopic;
-import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.metadata.BrokerRegistration;
 
 /// Keeps links and brokers of older versions apart: such a broker would let producers write into
 /// linked topics. Stateless.
@@ -20,19 +18,7 @@ public final class LinkSupport {
 
     /// Whether a link may be created. Brokers that are down count too.
     public static ApiError checkCluster(MetadataImage image) {
-        List<Integer> older =
-                image.cluster().brokers().values().stream()
-                        .filter(broker -> !broker.supportedFeatures().containsKey(FEATURE))
-                        .map(BrokerRegistration::id)
-                        .sorted()
-                        .toList();
-        return older.isEmpty()
-                ? ApiError.NONE
-                : new ApiError(
-                        Errors.UNSUPPORTED_VERSION,
-                        "brokers of an older version know no links: brokers="
-                                + older
-                                + "; upgrade them, or remove those that are gone");
+        return MembershipPlans.checkAllKnow(image, FEATURE, "links");
     }
 
     /// Whether a broker may register.

@@ -69,6 +69,27 @@ final class MembershipPlans {
         return broker.supportedFeatures().containsKey(MOVES);
     }
 
+    /// Refuses a feature that a registered broker lacks.
+    ///
+    /// @param things what the feature brings, as in "links"
+    static ApiError checkAllKnow(MetadataImage image, String feature, String things) {
+        List<Integer> older =
+                image.cluster().brokers().values().stream()
+                        .filter(broker -> !broker.supportedFeatures().containsKey(feature))
+                        .map(BrokerRegistration::id)
+                        .sorted()
+                        .toList();
+        return older.isEmpty()
+                ? ApiError.NONE
+                : new ApiError(
+                        Errors.UNSUPPORTED_VERSION,
+                        "brokers of an older version know no "
+                                + things
+                                + ": brokers="
+                                + older
+                                + "; upgrade them, or remove those that are gone");
+    }
+
     /// Feature levels that a new cluster gets; nothing when it has them.
     static List<ApiMessageAndVersion> features(MetadataImage image) {
         List<ApiMessageAndVersion> records = new ArrayList<>();

@@ -8,8 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -17,7 +15,6 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
-import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
 /// The controller's changes to mounted topics. Thread-safe; nothing blocks.
@@ -54,15 +51,7 @@ public final class MountChanges {
 
     /// Whether a topic may be mounted. Brokers that are down count too.
     public static ApiError checkCluster(MetadataImage image) {
-        SortedMap<Integer, BrokerRegistration> older = new TreeMap<>(image.cluster().brokers());
-        older.values().removeIf(broker -> broker.supportedFeatures().containsKey(FEATURE));
-        return older.isEmpty()
-                ? ApiError.NONE
-                : new ApiError(
-                        Errors.UNSUPPORTED_VERSION,
-                        "brokers of an older version know no mounts: brokers="
-                                + older.keySet()
-                                + "; upgrade them, or remove those that are gone");
+        return MembershipPlans.checkAllKnow(image, FEATURE, "mounts");
     }
 
     /// Whether a broker may register.

@@ -13,11 +13,9 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/// The whole batches in the answer to a fetch, in the format that Varve stores.
-///
-/// @param converted how many were in Kafka's formats 0 and 1. They are rewritten with the same
-///   offsets, keys, values, timestamps and codec
-record FetchedBatches(List<BatchHeader> batches, int converted) {
+/// The whole batches in the answer to a fetch, in the format that Varve stores. Batches of Kafka's
+/// formats 0 and 1 are rewritten with the same offsets, keys, values, timestamps and codec.
+record FetchedBatches(List<BatchHeader> batches) {
     private static final int LENGTH_AT = 8;
     private static final int LENGTH_END = 12;
     private static final int MAGIC_AT = 16;
@@ -29,7 +27,6 @@ record FetchedBatches(List<BatchHeader> batches, int converted) {
                         ? ByteBuffer.allocate(fetched.remaining()).put(fetched.duplicate()).flip()
                         : fetched.slice();
         List<BatchHeader> batches = new ArrayList<>();
-        int converted = 0;
         int at = 0;
         while (bytes.limit() - at > MAGIC_AT) {
             int length = bytes.getInt(at + LENGTH_AT);
@@ -41,13 +38,12 @@ record FetchedBatches(List<BatchHeader> batches, int converted) {
                     && (magic == RecordBatch.MAGIC_VALUE_V0
                             || magic == RecordBatch.MAGIC_VALUE_V1)) {
                 batches.add(convert(bytes.slice(at, LENGTH_END + length)));
-                converted++;
             } else {
                 batches.add(BatchHeader.at(bytes, at));
             }
             at += LENGTH_END + length;
         }
-        return new FetchedBatches(batches, converted);
+        return new FetchedBatches(batches);
     }
 
     private static BatchHeader convert(ByteBuffer old) {

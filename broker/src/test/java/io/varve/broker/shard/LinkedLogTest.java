@@ -146,7 +146,7 @@ class LinkedLogTest {
 
         FetchedBatches fetched = FetchedBatches.of(old);
 
-        assertThat(fetched.converted()).isEqualTo(2);
+        assertThat(fetched.batches()).hasSize(2);
         assertThat(Batches.records(BatchHeader.joined(fetched.batches())).records())
                 .map(each ->
                         each.offset()
