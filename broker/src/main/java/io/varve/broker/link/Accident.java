@@ -38,6 +38,7 @@ public record Accident(Kind kind, String message) {
         LOGIN_REFUSED(Effect.PASSES),
         KEY_MISSING(Effect.PASSES),
         UNREACHABLE(Effect.PASSES),
+        COPY_UNREADABLE(Effect.PASSES),
         CANNOT_WRITE(Effect.PASSES);
 
         private final Effect effect;

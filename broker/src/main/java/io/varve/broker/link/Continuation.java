@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// copy's last batch. Immutable.
 ///
 /// @param lastEpoch of the copy; -1 if it has none
-/// @param last the copy's last batch; null if it is deleted or cannot be read
+/// @param last the copy's last batch; null if it is deleted
 record Continuation(long endOffset, int lastEpoch, @Nullable LastBatch last) {
     /// What stays the same in a batch, unless compaction rewrites it.
     record LastBatch(

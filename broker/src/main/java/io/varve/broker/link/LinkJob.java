@@ -214,7 +214,8 @@ final class LinkJob implements AutoCloseable {
             LinkRow link,
             Map<Uuid, LinkedTopic> promoting,
             Set<Uuid> confirmed,
-            LinkFindings.Builder found) {
+            LinkFindings.Builder found)
+            throws InterruptedException {
         for (LinkStatus.Problem problem : found.problems) {
             if (problem.kind().equals(FollowedGroups.NOT_FOLLOWED)) {
                 found.waitingFor.add("the last group offsets: " + problem.message());
@@ -235,6 +236,16 @@ final class LinkJob implements AutoCloseable {
                                 "the source to confirm a topic: topic=" + row.sourceTopic());
                     }
                 });
+        if (found.waitingFor.isEmpty()) {
+            // A restore takes the newest metadata, and a promoted topic never fetches what it
+            // lacks.
+            parts.ticks()
+                    .takeNow()
+                    .ifPresent(why ->
+                            found.waitingFor.add(
+                                    "the bucket to have all that has arrived; see `varve archive status`: "
+                                            + why));
+        }
         if (found.waitingFor.isEmpty()) {
             ApiError error =
                     parts.controller()

@@ -5,6 +5,7 @@ import io.varve.broker.metadata.ClusterMetadata;
 import io.varve.broker.metadata.Controller;
 import io.varve.broker.metadata.LinkChanges;
 import io.varve.manifest.PartitionId;
+import io.varve.recovery.point.PointMaker;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ public record LinkParts(
         LinkKeys keys,
         ProgressCalls progress,
         LinkGroupCalls groups,
+        PointMaker.TickSource ticks,
         LongSupplier nanos) {
     LinkChanges links() {
         return new LinkChanges(controller);

@@ -3,16 +3,19 @@ package io.varve.broker.link;
 
 import io.varve.broker.read.BatchReads;
 import io.varve.broker.read.ReadOutcome;
+import io.varve.broker.security.Causes;
 import io.varve.broker.shard.LinkedLog;
 import io.varve.broker.state.PartitionView;
 import io.varve.manifest.metadata.LinkAccidents;
 import io.varve.manifest.metadata.LinkedTopic;
 import io.varve.manifest.state.EpochStart;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
@@ -23,14 +26,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One linked partition while this broker leads it. Begins a [FetchRun] at the source's leader, and
-/// a new one after each failure on either side. Owner: the link's fetcher; [#lag] is for all
-// threads.
-
+/// a new one after each failure on either side.
+///
+/// Owner: the link's fetcher; [#lag] is for all threads.
 final class LinkedPartition {
     private static final Logger LOG = LoggerFactory.getLogger(LinkedPartition.class);
 
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long PAUSE_MAX_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final Continuation EMPTY_COPY = new Continuation(0, -1, null);
 
     final FetchParts parts;
     final FetchParts.Led led;
@@ -50,8 +54,7 @@ final class LinkedPartition {
     private OptionalLong shortSinceNs = OptionalLong.empty();
     private @Nullable LinkAccidents news;
     private CompletableFuture<?> appended = CompletableFuture.completedFuture(true);
-    private CompletableFuture<Continuation> copy =
-            CompletableFuture.completedFuture(new Continuation(0, -1, null));
+    private CompletableFuture<Continuation> copy = CompletableFuture.completedFuture(EMPTY_COPY);
 
     LinkedPartition(FetchParts parts, FetchParts.Led led, LinkedTopic topic) {
         this.parts = parts;
@@ -105,10 +108,11 @@ final class LinkedPartition {
         return run;
     }
 
+    /// No run begins without the copy's last batch, unless that is deleted.
     private boolean knowsCopy(Semaphore reads) {
         PartitionView view = led.view();
         long end = view.highWatermark();
-        if (copy.isDone() && copy.join().endOffset() != end) {
+        if (copy.state() == Future.State.SUCCESS && copy.resultNow().endOffset() != end) {
             boolean isCold = end <= view.hotStart();
             if (isCold && !reads.tryAcquire()) {
                 return false;
@@ -116,25 +120,42 @@ final class LinkedPartition {
             List<EpochStart> epochs = view.epochs();
             int epoch = epochs.isEmpty() ? -1 : epochs.getLast().epoch();
             copy =
-                    parts.logs()
-                            .reader()
-                            .read(view, end - 1, 1, false, true)
-                            .thenCompose(outcome ->
-                                    outcome instanceof ReadOutcome.Ready ready
-                                            ? BatchReads.inMemory(ready.records())
-                                            : CompletableFuture.completedFuture(
-                                                    ByteBuffer.allocate(0)))
-                            .handle((bytes, _) -> {
-                                reads.release(isCold ? 1 : 0);
-                                return new Continuation(
-                                        end,
-                                        epoch,
-                                        bytes == null
-                                                ? null
-                                                : Continuation.LastBatch.firstIn(bytes));
-                            });
+                    batchAt(end - 1)
+                            .whenComplete((_, _) -> reads.release(isCold ? 1 : 0))
+                            .thenApply(bytes ->
+                                    new Continuation(
+                                            end, epoch, Continuation.LastBatch.firstIn(bytes)));
         }
-        return copy.isDone();
+        if (copy.state() == Future.State.FAILED) {
+            fail(
+                    new Accident(
+                            Accident.Kind.COPY_UNREADABLE,
+                            "cannot read the copy's last batch to compare it with the source: "
+                                    + where()
+                                    + ", error="
+                                    + Causes.of(copy.exceptionNow())
+                                    + "; the link goes on when the bucket answers, or after `varve bucket repair`"),
+                    true);
+            copy = CompletableFuture.completedFuture(EMPTY_COPY);
+            return false;
+        }
+        return copy.state() == Future.State.SUCCESS;
+    }
+
+    /// No bytes if the log does not have that offset.
+    private CompletableFuture<ByteBuffer> batchAt(long offset) {
+        return parts.logs()
+                .reader()
+                .read(led.view(), offset, 1, false, true)
+                .thenCompose(outcome ->
+                        switch (outcome) {
+                            case ReadOutcome.Ready ready -> BatchReads.inMemory(ready.records());
+                            case ReadOutcome.Failed failed ->
+                                    CompletableFuture.failedFuture(
+                                            new IOException(failed.message()));
+                            case ReadOutcome.AtEnd _, ReadOutcome.OutOfRange _ ->
+                                    CompletableFuture.completedFuture(ByteBuffer.allocate(0));
+                        });
     }
 
     private void begin(SourceMetadata source) {

@@ -27,6 +27,7 @@ import java.util.Map;
 /// answers to operators. Thread-safe.
 final class LinkService implements Service {
     private static final long TEND_MS = 500;
+    private static final Duration TICK_LIMIT = Duration.ofSeconds(15);
     private static final Duration TROUBLES = Duration.ofSeconds(3);
 
     private final Basics basics;
@@ -56,6 +57,7 @@ final class LinkService implements Service {
                         control.linkKeys,
                         control.linkProgress,
                         groups,
+                        () -> control.ticks.takeNow(TICK_LIMIT),
                         System::nanoTime);
         jobs = new LinkJobs(parts);
         if (basics.surroundings.isCopy()) {
