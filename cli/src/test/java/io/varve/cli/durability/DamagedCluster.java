@@ -3,6 +3,8 @@ package io.varve.cli.durability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.manifest.key.BucketKeys;
+import io.varve.manifest.key.ObjectName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +26,9 @@ record DamagedCluster(Path folder, SeededRecords records, long end) {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int BYTES_TO_KNOW_A_RECORD = 64;
 
+    /// The 64th brings a checkpoint.
+    private static final int JOURNALS_ABOVE_FLOOR_MAX = 56;
+
     /// Makes one in this folder.
     static DamagedCluster in(Path folder) throws Exception {
         SeededRecords records = SeededRecords.of(4_000, 4_000);
@@ -44,12 +49,34 @@ record DamagedCluster(Path folder, SeededRecords records, long end) {
                                 !Folders.files(broker.bucket(), ".*/orders/[^/]*/0/manifest/.*")
                                         .isEmpty());
                 orders.stop();
-                orders.sendAll(20);
-                Cluster.flush(broker);
+                writeAboveTheFloor(broker, orders);
                 broker.kill();
                 return new DamagedCluster(folder, records, orders.acknowledgedCount());
             }
         }
+    }
+
+    /// A checkpoint is due every so many journals. The last records must be after the newest one,
+    /// and the next one must be far off.
+    private static void writeAboveTheFloor(BrokerNode broker, SeededProducer orders) {
+        Awaitility.await("records that no checkpoint covers")
+                .pollInSameThread()
+                .atMost(LIMIT)
+                .until(() -> {
+                    long floor = floorIndex(broker);
+                    orders.sendAll(20);
+                    Cluster.flush(broker);
+                    long journals =
+                            Folders.files(broker.bucket(), ".*/shards/1/1-0/journal/.*").stream()
+                                    .map(file ->
+                                            BucketKeys.parse(
+                                                    broker.bucket().relativize(file).toString()))
+                                    .filter(name ->
+                                            name instanceof ObjectName.Journal journal
+                                                    && journal.firstIndex() >= floor)
+                                    .count();
+                    return journals < JOURNALS_ABOVE_FLOOR_MAX;
+                });
     }
 
     private static BrokerNode node(Path folder) throws IOException {
