@@ -136,6 +136,8 @@ class LinkAccidentsIT {
         for (WatchedLink link : List.of(shorter, longer)) {
             link.awaitProblem("log-truncated", "copyEnd=2", "differ at offset 1");
             assertThat(here.read(link.name())).containsExactly("first@0", "dropped@1");
+            // The leader stops the partition; the controller stops the topic at its next look.
+            await().until(() -> link.status().at("/topics/0/state").asText().equals("stopped"));
             assertThat(here.refused("link promote " + link.name())).contains("stopped following");
         }
         new WatchedLink(here, "secret").awaitEnd(2);
