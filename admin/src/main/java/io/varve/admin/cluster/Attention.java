@@ -43,6 +43,7 @@ public final class Attention {
         attention.certificates();
         attention.topics();
         attention.links();
+        attention.divergedReplicas();
         return attention.concerns.stream().sorted(Comparator.comparing(Concern::severity)).toList();
     }
 
@@ -286,6 +287,16 @@ public final class Attention {
                             + " more days",
                     ending,
                     nextStep);
+        }
+    }
+
+    private void divergedReplicas() {
+        if (!survey.divergedReplicas().isEmpty()) {
+            critical(
+                    Subject.brokers,
+                    Health.DIVERGED,
+                    survey.divergedReplicas(),
+                    Health.DIVERGED_REMEDY);
         }
     }
 

@@ -37,6 +37,10 @@ public record Health(
         List<FailingJob> failingJobs,
         List<String> retentionHeld,
         List<String> problems) {
+    static final String DIVERGED = "a replica had committed entries that its leader lacks";
+    static final String DIVERGED_REMEDY =
+            "acknowledged records may be lost, see \"A replica differs from its leader\" in docs/operations.md";
+
     /// So long a bucket may fail before it is bad news: a store's own troubles are shorter.
     private static final long LAG_MS_MAX = 60_000;
 

@@ -120,6 +120,16 @@ public record Survey(ClusterState state, SortedMap<Integer, BrokerReport> report
                 .toList();
     }
 
+    /// One line for each replica whose committed log differs from its leader's, or did lately.
+    public List<String> divergedReplicas() {
+        return details().entrySet().stream()
+                .flatMap(broker ->
+                        Stream.ofNullable(broker.getValue().divergedReplicas())
+                                .flatMap(List::stream)
+                                .map(line -> "broker=" + broker.getKey() + ", " + line))
+                .toList();
+    }
+
     /// Each shard as its leader has it.
     public List<ShardStatus> archives() {
         return reports.values().stream()
@@ -147,6 +157,15 @@ public record Survey(ClusterState state, SortedMap<Integer, BrokerReport> report
                                 .flatMap(report -> report.failingJobs().stream())
                                 .toList(),
                         held)
+                .with(
+                        divergedReplicas().stream()
+                                .map(line ->
+                                        Health.DIVERGED
+                                                + ": "
+                                                + line
+                                                + "; "
+                                                + Health.DIVERGED_REMEDY)
+                                .toList())
                 .with(
                         mountProblems().stream()
                                 .map(line -> "mount does not follow its writer: " + line)

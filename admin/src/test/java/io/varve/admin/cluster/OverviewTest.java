@@ -288,6 +288,7 @@ class OverviewTest {
                         paused,
                         List.of(),
                         rehearsalFailedAt,
+                        List.of(),
                         List.of()));
     }
 }

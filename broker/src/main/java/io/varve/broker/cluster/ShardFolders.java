@@ -8,6 +8,7 @@ import io.varve.broker.log.LocalDisk;
 import io.varve.broker.log.LocalizedNames;
 import io.varve.broker.log.ShardLog;
 import io.varve.broker.log.ShardLogSettings;
+import io.varve.broker.raft.RaftGroups;
 import io.varve.broker.raft.RaftSettings;
 import io.varve.broker.shard.CheckpointSource;
 import io.varve.broker.shard.LocalShard;
@@ -66,9 +67,12 @@ public record ShardFolders(
         }
         Path logFolder = Files.createDirectories(folder.resolve("log"));
         LocalizedNames.rename(logFolder);
+        LocalDisk disk = new LocalDisk(logFolder);
+        new DivergenceFile(folder)
+                .rebuildIfRequested(disk, directory.raft(), RaftGroups.idOf(clusterId, id));
         ShardLog log =
                 ShardLog.open(
-                        new LocalDisk(logFolder),
+                        disk,
                         ShardLogSettings.defaults(frameMemory)
                                 .withFileBytes(Math.toIntExact(config.hotTier().fileBytes())),
                         System::nanoTime,

@@ -47,12 +47,13 @@ public final class ShardLeaving {
     private long newsAtEnd = -1;
     private int endsWithoutNews;
 
-    /// Ends a shard here, with all that runs beside it, and deletes its files.
+    /// Ends a shard here, with all that runs beside it.
     @FunctionalInterface
     public interface Closer {
         void close(ShardId id) throws IOException;
     }
 
+    /// @param closer also deletes the shard's files
     public ShardLeaving(
             DirectoryIdentity identity,
             ClusterMetadata metadata,

@@ -236,14 +236,21 @@ public final class ShardSet implements AutoCloseable {
     /// Ends a shard here whose group goes on without this broker, and deletes its files. Nothing
     /// else may run beside it any more.
     public void leave(ShardId id) throws IOException {
+        if (shards.containsKey(id.shard())) {
+            forget(id);
+            close(id);
+            new LeftShards(folders.directory(), identity.clusterId()).delete(id);
+        }
+    }
+
+    /// Ends a shard here and keeps its files, so that it can be opened again. Nothing else may run
+    /// beside it any more.
+    public void close(ShardId id) throws IOException {
         Opened opened = shards.remove(id.shard());
         data.remove(id.shard());
-        if (opened == null) {
-            return;
+        if (opened != null) {
+            opened.shard().leave(raft);
         }
-        forget(id);
-        opened.shard().leave(raft);
-        new LeftShards(folders.directory(), identity.clusterId()).delete(id);
     }
 
     /// The founder would begin the shard anew at its next start, alone.

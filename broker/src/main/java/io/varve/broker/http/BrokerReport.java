@@ -35,6 +35,8 @@ public record BrokerReport(
     /// @param mountProblems of the same topics; null from a version without mounts
     /// @param rehearsalFailedAt null unless the last rehearsal failed
     /// @param linkProblems only the controller tells them; null from a version without links
+    /// @param divergedReplicas those here whose committed log differs from their leader's, or did
+    ///   within the last day; null from a version that does not look
     public record Details(
             String now,
             String startedAt,
@@ -50,7 +52,8 @@ public record BrokerReport(
             List<String> pausedTopics,
             @Nullable List<String> mountProblems,
             @Nullable String rehearsalFailedAt,
-            @Nullable List<String> linkProblems) {}
+            @Nullable List<String> linkProblems,
+            @Nullable List<String> divergedReplicas) {}
 
     /// What this broker knows of the outcome of a restore.
     ///

@@ -6,6 +6,7 @@ import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// Writes index files and maps them. Thread-safe; one file is written by one thread at a time.
 final class IndexFiles {
@@ -59,6 +60,27 @@ final class IndexFiles {
         return map(file.number())
                 .orElseThrow(
                         () -> new IOException("index file is not what was written: name=" + name));
+    }
+
+    /// Deletes the index files that speak of this index or a later one, and those that are damaged.
+    void deleteFrom(long index) throws IOException {
+        for (String name : disk.list()) {
+            OptionalLong file = LogFileNames.number(name, LogFileNames.DIRECTORY);
+            if (file.isPresent() && !endsBelow(file.getAsLong(), index)) {
+                disk.delete(name);
+            }
+        }
+        disk.syncDirectory();
+    }
+
+    private boolean endsBelow(long file, long index) throws IOException {
+        Mapped mapped = map(file).orElse(null);
+        if (mapped == null) {
+            return false;
+        }
+        try (Arena _ = mapped.arena()) {
+            return mapped.index().facts().highestIndex() < index;
+        }
     }
 
     /// One may be left of an attempt that failed.

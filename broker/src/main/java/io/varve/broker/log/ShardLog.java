@@ -123,6 +123,12 @@ public final class ShardLog implements AutoCloseable {
 
     // --- writing
 
+    /// Makes a log that is closed forget which of its frames from this index on were committed.
+    /// Durable when it returns.
+    public static void forgetCommitted(DiskFiles disk, long fromIndex) throws IOException {
+        new IndexFiles(disk).deleteFrom(fromIndex);
+    }
+
     /// Writes a frame behind the last one, into the page cache: durable after the next [#flush]. A
     /// frame of the same index and another term stays where it is.
     ///

@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.varve.archiver.CompactionTotals;
 import io.varve.archiver.JobStatus;
 import io.varve.archiver.ShardArchiver.ArchiveStatus;
+import io.varve.broker.cluster.DivergedReplicas;
 import io.varve.broker.cluster.ShardRuntime;
 import io.varve.broker.log.ShardLogCounters;
 import io.varve.broker.state.Leadership;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
 
 /// The metrics of one shard on this broker. A status of the archive costs a look at every
 /// partition, so that all meters of a scrape share one. Thread-safe.
-final class ShardMetrics {
+public final class ShardMetrics {
     static final String LAST_SUCCESS = "varve_job_last_success_timestamp_seconds";
     static final String LAST_SUCCESS_IS =
             "when a job last finished something, or found nothing to do";
@@ -73,6 +74,14 @@ final class ShardMetrics {
         leadership(registry);
         archive(registry);
         log(registry);
+    }
+
+    /// For all shards of a broker together: a shard's own gauges go while it is rebuilt.
+    public static void showDiverged(MeterRegistry registry, DivergedReplicas replicas) {
+        Gauge.builder("varve_replicas_diverged", () -> replicas.problems().size())
+                .description(
+                        "replicas whose committed log differs from their leader's, or did within the last day")
+                .register(registry);
     }
 
     private void leadership(MeterRegistry registry) {

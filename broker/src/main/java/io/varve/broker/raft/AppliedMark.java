@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.raft;
 
+import io.varve.broker.log.DurableFile;
 import java.io.IOException;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
@@ -17,6 +18,8 @@ import java.nio.file.StandardOpenOption;
 ///
 /// Owner: the apply thread.
 final class AppliedMark {
+    static final String NAME = "applied";
+
     private static final int BYTES = Long.BYTES;
 
     private final long endAtStart;
@@ -42,6 +45,11 @@ final class AppliedMark {
             channel.force(true);
             return new AppliedMark(known ? file.getLong(0) : Long.MAX_VALUE, file);
         }
+    }
+
+    /// Sets the mark of a group that is closed back to nothing. Durable when it returns.
+    static void reset(Path path) throws IOException {
+        DurableFile.replace(path, path.resolveSibling(NAME + ".tmp"), new byte[BYTES]);
     }
 
     /// End (exclusive) of the entries that were surely on this disk when the last process ended.

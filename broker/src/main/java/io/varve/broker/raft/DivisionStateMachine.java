@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -54,6 +55,7 @@ final class DivisionStateMachine extends BaseStateMachine {
     private volatile boolean closed;
 
     private volatile long urgentIndex = -1;
+    private final AtomicInteger handOvers = new AtomicInteger();
 
     /// Set by [#initialize], before anything is applied.
     private volatile @Nullable Parts parts;
@@ -61,7 +63,8 @@ final class DivisionStateMachine extends BaseStateMachine {
     /// Frames of this leader that are not applied, in the order of the log.
     private final Queue<Submitted> submitted = new ConcurrentLinkedQueue<>();
 
-    private record Parts(RatisInside ratis, GroupLog log, Applier applier, AppliedMark mark) {}
+    private record Parts(
+            RatisInside ratis, GroupLog log, Applier applier, AppliedMark mark, GroupInbox inbox) {}
 
     private record Submitted(long index, RaftGroup.Submitter submitter) {}
 
@@ -112,7 +115,10 @@ final class DivisionStateMachine extends BaseStateMachine {
         super.initialize(server, groupId, storage);
         AppliedMark opened =
                 AppliedMark.open(
-                        storage.getStorageDir().getStateMachineDir().toPath().resolve("applied"));
+                        storage.getStorageDir()
+                                .getStateMachineDir()
+                                .toPath()
+                                .resolve(AppliedMark.NAME));
 
         RaftServer.Division division = server.getDivision(groupId);
         RatisInside ratis = new RatisInside(division);
@@ -122,10 +128,19 @@ final class DivisionStateMachine extends BaseStateMachine {
         getLifeCycle()
                 .startAndTransition(
                         () -> setLastAppliedTermIndex(snapshotPosition()), IOException.class);
-        GroupLog entries = new GroupLog(division, storage, log, this, ratis, found);
+        Path current = storage.getStorageDir().getCurrentDir().toPath();
+        UnbornGroups.saveFirstMembers(current, division.getRaftConf());
+        VoteFile votes = new VoteFile(current, storage.getMetadataFile().getMetadata());
+        GroupLog entries = new GroupLog(division, votes, log, this, ratis, found);
         Applier applier = new Applier(log, entries, opened, this);
-        parts = new Parts(ratis, entries, applier, opened);
         ratis.install(entries, applier.signal());
+        parts =
+                new Parts(
+                        ratis,
+                        entries,
+                        applier,
+                        opened,
+                        new GroupInbox(division, entries, votes, ratis));
     }
 
     private LogOutline outline(RaftStorage storage, AppliedMark applied, int entryBytesMax)
@@ -140,6 +155,22 @@ final class DivisionStateMachine extends BaseStateMachine {
     /// Entries count as committed without Ratis having said so.
     void commitRecalled() {
         parts().applier().signal().signal();
+    }
+
+    /// Empty until Ratis has opened the group.
+    Optional<GroupInbox> inbox() {
+        return Optional.ofNullable(parts).map(Parts::inbox);
+    }
+
+    /// Counts a transfer of leadership from its start until `done` completes.
+    void handsOverUntil(CompletableFuture<?> done) {
+        handOvers.incrementAndGet();
+        var _ = done.whenComplete((_, _) -> handOvers.decrementAndGet());
+    }
+
+    /// Whether the leader waits for a follower to catch up and take over.
+    boolean handsOver() {
+        return handOvers.get() > 0;
     }
 
     RatisInside inside() {

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.raft;
 
-import io.varve.broker.log.DurableFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,8 +14,9 @@ import org.slf4j.LoggerFactory;
 /// empty file over them (`AtomicFileOutputStream.close()` after a write that failed), and does not
 /// open the group again. Stateless.
 ///
-/// - `raft-meta` held the last term and the vote in it. No vote may be given twice, so the group
-///   begins in a term that it cannot have voted in, with its vote given to itself.
+/// - `raft-meta`, which Ratis wrote in earlier versions, held the last term and the vote in it. No
+///   vote may be given twice, so the group begins in a term that it cannot have voted in, with its
+///   vote given to itself.
 /// - `raft-meta.conf` repeats the members that the log names; without it they come from the log, or
 ///   from the leader.
 final class EmptiedFiles {
@@ -51,14 +50,10 @@ final class EmptiedFiles {
                     "a Raft file was left empty by a full disk, its content is taken from the log: file={}",
                     members);
         }
-        Path metadata = current.resolve("raft-meta");
+        Path metadata = current.resolve(VoteFile.NAME);
         if (isEmptied(metadata)) {
             long term = lastTerm(current, settings.entryBytesMax()) + TERMS_AHEAD;
-            String text = "term=" + term + "\nvotedFor=" + settings.self() + "\n";
-            DurableFile.replace(
-                    metadata,
-                    current.resolve("raft-meta.tmp"),
-                    text.getBytes(StandardCharsets.ISO_8859_1));
+            VoteFile.write(current, term, settings.self().toString());
             LOG.warn(
                     "a Raft file was left empty by a full disk, this replica continues in a later term: file={}, term={}",
                     metadata,

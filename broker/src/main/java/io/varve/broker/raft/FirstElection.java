@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.raft;
 
-import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -12,8 +11,7 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 
 /// Says how long a peer that has just opened a group waits before it stands for election. Ratis
-/// knows only one time for all groups of a server, and has no calls for this. A version without
-/// these methods fails at the first group, and so in MembersChangeTest.
+/// knows only one time for all groups of a server.
 ///
 /// Stateless.
 final class FirstElection {
@@ -27,10 +25,7 @@ final class FirstElection {
     ///   answers of the others must have time to arrive.
     /// - The one that is to lead a new group stands before the others. If it gets no votes, they
     ///   elect somebody.
-    /// - One that joins waits for its leader as long as the others do. Ratis ends the first
-    ///   election with the first change of role, but one that joins is a follower from the
-    ///   beginning: it would stand between two heartbeats, and Ratis ends the group of a peer that
-    ///   does so before it has the list of members.
+    /// - One that joins does not stand before it has heard of a leader.
     ///
     /// Call before the leader hears that this peer runs.
     ///
@@ -39,9 +34,9 @@ final class FirstElection {
         RaftConfiguration members = division.getRaftConf();
         RaftPeerId self = division.getId();
         if (members.getPeer(self) == null) {
-            call(division, "setFirstElection", Object.class, "joins a group");
-        } else if (isOnly(self, members.getCurrentPeers())
-                && members.getPreviousPeers().isEmpty()) {
+            return;
+        }
+        if (isOnly(self, members.getCurrentPeers()) && members.getPreviousPeers().isEmpty()) {
             lead(division);
         } else if (first) {
             CompletableFuture.delayedExecutor(OTHERS_OPEN_MS, TimeUnit.MILLISECONDS)
@@ -57,20 +52,8 @@ final class FirstElection {
         synchronized (division) { // as Ratis does when the waiting time is over
             DivisionInfo now = division.getInfo();
             if (now.isAlive() && now.isFollower() && now.getLeaderId() == null) {
-                call(division, "changeToCandidate", boolean.class, false);
+                RatisInside.stand(division);
             }
-        }
-    }
-
-    private static void call(
-            RaftServer.Division division, String name, Class<?> type, Object argument) {
-        try {
-            Method method = division.getClass().getDeclaredMethod(name, type);
-            method.setAccessible(true);
-            method.invoke(division, argument);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(
-                    "this Ratis has no such method: method=" + name + ", division=" + division, e);
         }
     }
 }

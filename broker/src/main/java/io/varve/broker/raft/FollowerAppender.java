@@ -1,12 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.raft;
 
+import io.varve.broker.network.RefusalLog;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
@@ -20,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// - A follower that keeps up gets its entries over a [LeaderLine], and this thread sleeps.
 /// - A follower that does not answer gets only heartbeats until it does. Ratis would read and send
 ///   all that it missed again with each attempt.
+/// - A failure does not end it. Ratis would start another appender, whose answers its leader does
+///   not count.
 ///
 /// Owner: its own thread, but for what Ratis and the line call to wake it.
 final class FollowerAppender extends GrpcLogAppender {
@@ -28,6 +44,9 @@ final class FollowerAppender extends GrpcLogAppender {
 
     private final DivisionStateMachine machine;
     private final Lines lines;
+    private final long term;
+    private final NextEntries entries;
+    private final RefusalLog failures = new RefusalLog(System::nanoTime);
     private final @Nullable LeaderLine line;
     private final KeptSignal signal = new KeptSignal();
     private final ObserverArrival arrival;
@@ -38,9 +57,68 @@ final class FollowerAppender extends GrpcLogAppender {
             RaftServer.Division server, LeaderState state, FollowerInfo follower, Lines lines) {
         super(server, state, follower);
         this.lines = lines;
+        term = server.getInfo().getCurrentTerm();
+        entries =
+                new NextEntries(
+                        (GroupLog) server.getRaftLog(),
+                        RatisProperties.entryBytesMax(server.getRaftServer().getProperties()));
         machine = (DivisionStateMachine) server.getStateMachine();
         line = machine.lineThread().map(thread -> new LeaderLine(this, thread, lines)).orElse(null);
         arrival = new ObserverArrival(server, follower);
+    }
+
+    /// The term of the leadership that this appender serves.
+    long term() {
+        return term;
+    }
+
+    @Override
+    public void run() throws IOException {
+        while (isRunning()) {
+            try {
+                super.run();
+            } catch (InterruptedIOException e) {
+                throw e;
+            } catch (IOException | RuntimeException e) {
+                if (isRunning()) {
+                    failures.say(
+                            "cannot send to a follower, trying again: follower={}, error={}",
+                            getFollower().getName(),
+                            e.toString());
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(BUSY_WAIT_MS));
+                }
+            }
+        }
+    }
+
+    /// The first entry can be sent only if the term of the one before it is known. Ratis would name
+    /// it all the same, and a follower that ends just before it would wait for ever.
+    @Override
+    @SuppressWarnings("NullAway") // Ratis's contract: null means that no checkpoint is needed
+    public @Nullable TermIndex shouldNotifyToInstallSnapshot() {
+        TermIndex first = super.shouldNotifyToInstallSnapshot();
+        return first == null || first.getIndex() == 0 || getPrevious(first.getIndex()) != null
+                ? first
+                : TermIndex.valueOf(first.getTerm(), first.getIndex() + 1);
+    }
+
+    /// In the term of this leadership. Ratis would name the newest term, which may be another
+    /// leader's, and would wait for the group's monitor, whose holder may be waiting for this
+    /// thread.
+    @Override
+    public InstallSnapshotRequestProto newInstallSnapshotNotificationRequest(TermIndex first) {
+        RaftConfiguration members = getServer().getRaftConf();
+        InstallSnapshotRequestProto.Builder request =
+                InstallSnapshotRequestProto.newBuilder()
+                        .setServerRequest(
+                                ClientProtoUtils.toRaftRpcRequestProtoBuilder(
+                                        getServer().getMemberId(), getFollowerId()))
+                        .setLeaderTerm(term)
+                        .setLastRaftConfigurationLogEntryProto(
+                                LogProtoUtils.toLogEntryProto(
+                                        members, term, members.getLogEntryIndex()));
+        request.getNotificationBuilder().setFirstAvailableTermIndex(first.toProto());
+        return request.build();
     }
 
     @Override
@@ -100,7 +178,7 @@ final class FollowerAppender extends GrpcLogAppender {
         follower.updateLastRpcResponseTime();
         follower.updateCommitIndex(commitIndex);
         machine.followerAnswers().answered(getFollowerId().toString(), sent);
-        if (machine.inside().handsOver()) {
+        if (machine.handsOver()) {
             getLeaderState().onFollowerSuccessAppendEntries(follower);
         } else if (index > getRaftLog().getLastCommittedIndex()) {
             machine.inside().commitIfLeading(true);
@@ -179,9 +257,9 @@ final class FollowerAppender extends GrpcLogAppender {
             return null; // nothing new
         }
         AppendEntriesRequestProto request =
-                due || !isOnLine() ? super.newAppendEntriesRequest(callId, due) : null;
+                due ? heartbeat(callId) : isOnLine() ? null : withEntries(callId);
         if (request == null && commitToTell()) {
-            request = super.newAppendEntriesRequest(callId, true);
+            request = heartbeat(callId);
         }
         if (request != null && request.getEntriesCount() == 0 && !hasPendingDataRequests()) {
             told = request.getLeaderCommit();
@@ -196,6 +274,33 @@ final class FollowerAppender extends GrpcLogAppender {
             }
         }
         return request;
+    }
+
+    /// Without a previous entry it names no commit: a follower of an older version would take its
+    /// own first entry for committed.
+    private AppendEntriesRequestProto heartbeat(long callId) throws RaftLogIOException {
+        AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, true);
+        return request.hasPreviousLog()
+                ? request
+                : request.toBuilder().setLeaderCommit(RaftLog.INVALID_LOG_INDEX).build();
+    }
+
+    /// @return null when there is nothing to send now
+    @SuppressWarnings("NullAway") // Ratis's contract: the first entry has no previous one
+    private @Nullable AppendEntriesRequestProto withEntries(long callId) throws RaftLogIOException {
+        long next = getFollower().getNextIndex();
+        TermIndex previous = getPrevious(next);
+        if (previous == null && next > 0) {
+            return null; // the follower is told to load a checkpoint
+        }
+        List<LogEntryProto> some =
+                entries.from(
+                        next, unanswered.isProbing(), Duration.ofMillis(getHeartbeatWaitTimeMs()));
+        // Ratis fails here if the term has changed: the entries may be another leader's then.
+        return some.isEmpty()
+                ? null
+                : getLeaderState()
+                        .newAppendEntriesRequestProto(getFollower(), some, previous, callId);
     }
 
     /// Whether the follower has enough to do, or the line waits to take over.

@@ -12,9 +12,8 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.thirdparty.io.netty.buffer.ByteBuf;
 import org.apache.ratis.thirdparty.io.netty.buffer.Unpooled;
 import org.apache.ratis.thirdparty.io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -26,19 +25,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The follower's end of a line ([LineProtocol]): gives each entry to Ratis as gRPC would, and
-/// answers when it is flushed. Owner: the group's log thread, so nothing more is read while the
-/// disk is busy.
+/// The follower's end of a line ([LineProtocol]): gives each entry to the group's inbox as gRPC
+/// does, and answers when it is flushed. Owner: the group's log thread, so nothing more is read
+/// while the disk is busy.
 final class FollowerLine extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerLine.class);
-    private static final long ROOM_LOOK_MS = 10;
 
     /// Reads of a quiet group take little memory, those of a busy one few calls.
     private static final RecvByteBufAllocator READS =
             new AdaptiveRecvByteBufAllocator(4 << 10, 16 << 10, 256 << 10);
 
-    private final RaftServer.Division group;
-    private final Lines lines;
+    private final OpenGroup group;
+    private final int entryBytesMax;
     private final long leaderTerm;
     private final RaftRpcRequestProto names;
 
@@ -51,17 +49,17 @@ final class FollowerLine extends ChannelInboundHandlerAdapter {
     /// Table and body, once there is memory for them.
     private @Nullable ByteBuffer entry;
 
-    FollowerLine(RaftServer.Division group, LineProtocol.Greeting greeting, Lines lines) {
+    FollowerLine(OpenGroup group, LineProtocol.Greeting greeting, int entryBytesMax) {
         this.group = group;
-        this.lines = lines;
+        this.entryBytesMax = entryBytesMax;
         this.leaderTerm = greeting.term();
         this.names =
                 RaftRpcRequestProto.newBuilder()
                         .setRequestorId(RaftPeerId.valueOf(greeting.leader()).toByteString())
-                        .setReplyId(group.getId().toByteString())
+                        .setReplyId(RaftPeerId.valueOf(greeting.follower()).toByteString())
                         .setRaftGroupId(
                                 ProtoUtils.toRaftGroupIdProtoBuilder(
-                                        group.getMemberId().getGroupId()))
+                                        RaftGroupId.valueOf(greeting.group())))
                         .build();
     }
 
@@ -88,7 +86,10 @@ final class FollowerLine extends ChannelInboundHandlerAdapter {
                 context.channel().config().setAutoRead(false);
                 var _ =
                         context.executor()
-                                .schedule(() -> goOn(context), ROOM_LOOK_MS, TimeUnit.MILLISECONDS);
+                                .schedule(
+                                        () -> goOn(context),
+                                        ReceivedBytes.ROOM_LOOK_MS,
+                                        TimeUnit.MILLISECONDS);
                 return;
             }
         }
@@ -115,23 +116,30 @@ final class FollowerLine extends ChannelInboundHandlerAdapter {
         }
         ByteBuffer bytes = entry;
         if (bytes == null) {
-            if (!lines.reserve(next.tableBytes() + next.bodyBytes())) {
+            if (!group.memory().reserve(costOf(next.tableBytes() + next.bodyBytes()))) {
                 return false;
             }
             bytes = ByteBuffer.allocate(next.tableBytes() + next.bodyBytes());
             entry = bytes;
         }
         if (fill(bytes, in)) {
+            AppendEntriesRequestProto request = requestOf(next, bytes.flip());
+            long cost = costOf(bytes.capacity());
             header = null;
             entry = null;
-            int reserved = bytes.capacity();
-            try {
-                append(context, next, bytes.flip());
-            } finally {
-                context.executor().execute(() -> lines.release(reserved)); // behind its write
-            }
+            var _ =
+                    group.inbox()
+                            .append(request)
+                            .whenComplete((reply, _) -> {
+                                group.memory().release(cost);
+                                answer(context, reply);
+                            });
         }
         return true;
+    }
+
+    private static long costOf(int entryBytes) {
+        return ReceivedBytes.costOf(1, entryBytes);
     }
 
     /// @return whether it is full
@@ -144,14 +152,13 @@ final class FollowerLine extends ChannelInboundHandlerAdapter {
     private LineProtocol.Header checked(LineProtocol.Header next) throws IOException {
         if (next.tableBytes() < 1
                 || next.bodyBytes() < 0
-                || next.bodyBytes() > lines.entryBytesMax() - next.tableBytes()) {
-            throw new IOException(
-                    "entry of impossible length: " + next + ", max=" + lines.entryBytesMax());
+                || next.bodyBytes() > entryBytesMax - next.tableBytes()) {
+            throw new IOException("entry of impossible length: " + next + ", max=" + entryBytesMax);
         }
         return next;
     }
 
-    private void append(ChannelHandlerContext context, LineProtocol.Header of, ByteBuffer bytes)
+    private AppendEntriesRequestProto requestOf(LineProtocol.Header of, ByteBuffer bytes)
             throws IOException {
         if (Crc32c.of(bytes) != of.crc()) {
             throw new IOException("entry was damaged on its way: " + of);
@@ -159,28 +166,23 @@ final class FollowerLine extends ChannelInboundHandlerAdapter {
         // The table stays in memory until it is applied, and must not keep the body there.
         ByteBuffer table =
                 ByteBuffer.allocate(of.tableBytes()).put(bytes.slice(0, of.tableBytes())).flip();
-        AppendEntriesRequestProto request =
-                AppendEntriesRequestProto.newBuilder()
-                        .setServerRequest(names)
-                        .setLeaderTerm(leaderTerm)
-                        .setPreviousLog(
-                                TermIndexProto.newBuilder()
-                                        .setTerm(of.previousTerm())
-                                        .setIndex(of.index() - 1))
-                        .setLeaderCommit(of.commitIndex())
-                        .addEntries(
-                                of.isFrame()
-                                        ? FrameEntries.of(
-                                                of.term(),
-                                                of.index(),
-                                                table,
-                                                bytes.slice(of.tableBytes(), of.bodyBytes()))
-                                        : LogEntryProto.parseFrom(table))
-                        .build();
-        var _ =
-                ((RaftServerAsynchronousProtocol) group)
-                        .appendEntriesAsync(request)
-                        .whenComplete((reply, _) -> answer(context, reply));
+        return AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(names)
+                .setLeaderTerm(leaderTerm)
+                .setPreviousLog(
+                        TermIndexProto.newBuilder()
+                                .setTerm(of.previousTerm())
+                                .setIndex(of.index() - 1))
+                .setLeaderCommit(of.commitIndex())
+                .addEntries(
+                        of.isFrame()
+                                ? FrameEntries.of(
+                                        of.term(),
+                                        of.index(),
+                                        table,
+                                        bytes.slice(of.tableBytes(), of.bodyBytes()))
+                                : LogEntryProto.parseFrom(table))
+                .build();
     }
 
     /// Any thread.
@@ -210,6 +212,8 @@ final class FollowerLine extends ChannelInboundHandlerAdapter {
         unread.clear();
         ByteBuffer bytes = entry;
         entry = null;
-        lines.release(bytes == null ? 0 : bytes.capacity());
+        if (bytes != null) {
+            group.memory().release(costOf(bytes.capacity()));
+        }
     }
 }

@@ -7,40 +7,47 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.metrics.RaftLogMetricsBase;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.LogEntryHeader;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
+import org.apache.ratis.server.raftlog.RaftLog.EntryWithData;
 import org.apache.ratis.server.raftlog.RaftLogBase;
-import org.apache.ratis.server.raftlog.RaftLogIOException;
-import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.util.AutoCloseableLock;
-import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Raft's log of one group, in place of Ratis's own. An entry that is a frame exists only in the
 /// shard log, so a commit flushes one file. Everything else is in the [LogOutline], which is saved
 /// when a term begins or the members change. See decision 0065.
 ///
-/// Ratis changes it under its write lock. Reads take no lock.
+/// Ratis changes it under its write lock; [GroupInbox] keeps votes away meanwhile. Reads take no
+/// lock.
 final class GroupLog extends RaftLogBase {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupLog.class);
+
     /// Around the table and the body of an entry, at most.
     private static final int ENTRY_FIELDS_BYTES = 128;
 
+    private static final long SAVE_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final RaftServer.Division division;
     private final ReplicatedLog frames;
-    private final RaftStorage storage;
+    private final VoteFile votes;
     private final DivisionStateMachine machine;
     private final RatisInside ratis;
     private final int entryBytesMax;
@@ -62,7 +69,7 @@ final class GroupLog extends RaftLogBase {
 
     GroupLog(
             RaftServer.Division division,
-            RaftStorage storage,
+            VoteFile votes,
             ReplicatedLog frames,
             DivisionStateMachine machine,
             RatisInside ratis,
@@ -72,7 +79,8 @@ final class GroupLog extends RaftLogBase {
                 () -> frames.snapshot().map(LogPosition::index).orElse(INVALID_LOG_INDEX),
                 division.getRaftServer().getProperties());
         this.frames = frames;
-        this.storage = storage;
+        this.division = division;
+        this.votes = votes;
         this.machine = machine;
         this.ratis = ratis;
         this.entryBytesMax =
@@ -87,6 +95,9 @@ final class GroupLog extends RaftLogBase {
         outline.marks().stream()
                 .map(LogOutline.Mark::entry)
                 .filter(Objects::nonNull)
+                // The first members may be known already, with addresses that have changed since.
+                .filter(entry ->
+                        entry.getIndex() > 0 || division.getRaftConf().getLogEntryIndex() < 0)
                 .forEach(others);
     }
 
@@ -133,6 +144,9 @@ final class GroupLog extends RaftLogBase {
     @Override
     protected List<CompletableFuture<Long>> appendImpl(List<LogEntryProto> entries) {
         checkLogState();
+        if (LOG.isTraceEnabled()) {
+            LOG.trace("appending entries: log={}, count={}", getName(), entries.size());
+        }
         try (AutoCloseableLock _ = writeLock()) {
             for (LogEntryProto entry : entries) {
                 if (outline.has(entry.getIndex())
@@ -173,7 +187,7 @@ final class GroupLog extends RaftLogBase {
 
     /// Behind the frames that it speaks of, and before all later ones.
     private void save(LogOutline next) {
-        Path folder = storage.getStorageDir().getCurrentDir().toPath();
+        Path folder = division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
         frames.afterFlush(() -> OutlineFile.save(folder, next));
     }
 
@@ -293,36 +307,22 @@ final class GroupLog extends RaftLogBase {
                                 frame -> FrameEntries.of(term, index, frame.table(), frame.body()));
     }
 
+    /// Ratis's own way to send entries is not taken: see [NextEntries].
     @Override
-    public EntryWithData getEntryWithData(long index) throws RaftLogIOException {
-        checkLogState();
-        LogOutline now = outline;
-        if (!now.has(index)) {
-            throw new RaftLogIOException("entry is not in Raft's log: index=" + index);
-        }
-        CompletableFuture<LogEntryProto> entry = whole(now, index);
-        int bytes =
-                entry.state() == Future.State.SUCCESS
-                        ? entry.resultNow().getSerializedSize()
-                        : frames.bytesOf(now.termAt(index), index).orElse(entryBytesMax)
-                                + ENTRY_FIELDS_BYTES;
-        return new ComingEntry(entry, Math.min(bytes, entryBytesMax));
+    public EntryWithData getEntryWithData(long index) {
+        throw new UnsupportedOperationException("entries are read by NextEntries: index=" + index);
     }
 
-    private record ComingEntry(CompletableFuture<LogEntryProto> entry, int getSerializedSize)
-            implements EntryWithData {
-        @Override
-        public LogEntryProto getEntry(TimeDuration limit)
-                throws RaftLogIOException, TimeoutException {
-            try {
-                return entry.get(limit.getDuration(), limit.getUnit());
-            } catch (ExecutionException e) {
-                throw new RaftLogIOException(e.getCause());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new RaftLogIOException(e);
-            }
+    /// The term of a committed entry; empty when it is not known here any more.
+    OptionalLong committedTermAt(long index) {
+        LogOutline now = outline; // before the floor, which is raised before entries are dropped
+        LogPosition floor = frames.snapshot().orElse(null);
+        if (floor != null && floor.index() == index) {
+            return OptionalLong.of(floor.term());
         }
+        // Below a checkpoint that is being installed, entries may never have been committed.
+        boolean counts = floor == null || index > floor.index() || now.has(floor);
+        return counts && now.has(index) ? OptionalLong.of(now.termAt(index)) : OptionalLong.empty();
     }
 
     @Override
@@ -384,13 +384,26 @@ final class GroupLog extends RaftLogBase {
         return metrics;
     }
 
+    /// A candidate whose save fails would stay a candidate without an election, so its thread tries
+    /// again. Any other caller holds the group's monitor, and its request fails.
     @Override
     public void persistMetadata(RaftStorageMetadata metadata) throws IOException {
-        storage.getMetadataFile().persist(metadata);
+        while (true) {
+            try {
+                votes.save(metadata);
+                return;
+            } catch (IOException e) {
+                DivisionInfo now = division.getInfo();
+                if (Thread.holdsLock(division) || !now.isCandidate() || !now.isAlive()) {
+                    throw e;
+                }
+                LockSupport.parkNanos(SAVE_AGAIN_NS);
+            }
+        }
     }
 
     @Override
-    public RaftStorageMetadata loadMetadata() throws IOException {
-        return storage.getMetadataFile().getMetadata();
+    public RaftStorageMetadata loadMetadata() {
+        return votes.saved();
     }
 }

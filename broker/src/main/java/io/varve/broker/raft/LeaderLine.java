@@ -34,13 +34,12 @@ import org.slf4j.LoggerFactory;
 final class LeaderLine {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderLine.class);
 
-    /// Without an answer for so long, entries go through gRPC again.
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(2);
+    /// In the shortest time-outs of an election, which are a second in the product: how long a line
+    /// waits for an answer, and the longest pause between two connections.
+    private static final int PATIENCE_TIMEOUTS = 2;
 
-    /// Between two connections; it doubles while they do not last.
-    private static final long PAUSE_MIN_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int PAUSE_MAX_TIMEOUTS = 60;
 
-    private static final long PAUSE_MAX_NS = TimeUnit.MINUTES.toNanos(1);
     private static final int UNANSWERED_MAX = 1_024;
 
     /// A smaller body is copied behind its table, so that one buffer is written.
@@ -64,6 +63,14 @@ final class LeaderLine {
     private final SingleThreadEventLoop loop;
     private final Lines lines;
     private final LineProtocol.Greeting greeting;
+
+    /// Without an answer for so long, entries go through gRPC again.
+    private final long patienceNs;
+
+    /// Between two connections; it doubles while they do not last.
+    private final long pauseMinNs;
+
+    private final long pauseMaxNs;
     private final AtomicBoolean sendAsked = new AtomicBoolean();
     private final Runnable sending = this::send;
 
@@ -76,8 +83,8 @@ final class LeaderLine {
     private @Nullable CompletableFuture<LogEntryProto> coming;
     private long next;
     private long heardNs;
-    private long connectedNs = System.nanoTime() - PAUSE_MAX_NS;
-    private long pauseNs = PAUSE_MIN_NS;
+    private long connectedNs;
+    private long pauseNs;
     private int attempts;
 
     LeaderLine(FollowerAppender appender, SingleThreadEventLoop loop, Lines lines) {
@@ -87,10 +94,16 @@ final class LeaderLine {
         this.log = (GroupLog) group.getRaftLog();
         this.loop = loop;
         this.lines = lines;
+        long timeoutNs = TimeUnit.MILLISECONDS.toNanos(group.properties().minRpcTimeoutMs());
+        this.patienceNs = PATIENCE_TIMEOUTS * timeoutNs;
+        this.pauseMinNs = timeoutNs / 2;
+        this.pauseMaxNs = PAUSE_MAX_TIMEOUTS * timeoutNs;
+        this.connectedNs = System.nanoTime() - pauseMaxNs;
+        this.pauseNs = pauseMinNs;
         this.greeting =
                 new LineProtocol.Greeting(
                         group.getMemberId().getGroupId().getUuid(),
-                        group.getInfo().getCurrentTerm(),
+                        appender.term(),
                         group.getId().toString(),
                         follower.getId().toString());
     }
@@ -116,9 +129,9 @@ final class LeaderLine {
             return;
         }
         pauseNs =
-                sinceNs > 2 * PAUSE_MAX_NS || attempts == 0
-                        ? PAUSE_MIN_NS
-                        : Math.min(2 * pauseNs, PAUSE_MAX_NS);
+                sinceNs > 2 * pauseMaxNs || attempts == 0
+                        ? pauseMinNs
+                        : Math.min(2 * pauseNs, pauseMaxNs);
         connectedNs += sinceNs;
         state = State.CONNECTING;
         int attempt = attempts++;
@@ -148,7 +161,7 @@ final class LeaderLine {
 
     /// The follower is of an older version. It may be replaced, so it is asked again.
     synchronized void refused() {
-        pauseNs = PAUSE_MAX_NS;
+        pauseNs = pauseMaxNs;
     }
 
     /// For the appender, when the follower has answered all that it was sent.
@@ -165,7 +178,7 @@ final class LeaderLine {
 
     /// For the appender, at least with each heartbeat.
     synchronized void endIfSilent() {
-        if (anyUnanswered && System.nanoTime() - heardNs > PATIENCE_NS) {
+        if (anyUnanswered && System.nanoTime() - heardNs > patienceNs) {
             end("no answer");
         }
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.raft;
 
-import java.lang.reflect.Method;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -10,8 +9,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 ///
 /// Ratis 3.3.0 notes that of new voters only. An observer stays one that is being taken in, for as
 /// long as the leader leads: it cannot become a voter that may vote, and when the next change of
-/// members fails, the leader sends it nothing any more. Ratis has no call for this, so its own note
-/// is made by reflection; MembersChangeTest fails with a version that has no such method.
+/// members fails, the leader sends it nothing any more.
 ///
 /// Owner: the appender's thread.
 final class ObserverArrival {
@@ -31,13 +29,7 @@ final class ObserverArrival {
                         .noneMatch(peer -> peer.getId().equals(follower.getId()))) {
             return;
         }
-        try {
-            Method catchUp = follower.getClass().getDeclaredMethod("catchUp");
-            catchUp.setAccessible(true);
-            catchUp.invoke(follower);
-            told = true;
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this Ratis takes in no observers", e);
-        }
+        RatisInside.markCaughtUp(follower);
+        told = true;
     }
 }

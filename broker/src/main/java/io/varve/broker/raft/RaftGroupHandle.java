@@ -97,7 +97,7 @@ public final class RaftGroupHandle implements RaftGroup {
             if (!info.getLifeCycleState().isRunning() || !info.isLeaderReady()) {
                 return Optional.of("this broker is no ready leader");
             }
-            if (group.machine().inside().handsOver()) {
+            if (group.machine().handsOver()) {
                 return Optional.of("leadership is being handed over");
             }
             return group.machine().submit(info.getCurrentTerm(), table, body, submitter)
@@ -230,10 +230,15 @@ public final class RaftGroupHandle implements RaftGroup {
 
     @Override
     public CompletableFuture<Void> transferTo(RaftPeerName next, Duration limit) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
         try {
-            return group().transfer(RaftPeerId.valueOf(next.toString()), limit.toMillis())
+            Opened group = group();
+            group.machine().handsOverUntil(done); // before Ratis looks how far the follower is
+            return group.transfer(RaftPeerId.valueOf(next.toString()), limit.toMillis())
+                    .whenComplete((_, _) -> done.complete(true))
                     .thenApply(RaftGroupHandle::succeeded);
         } catch (IOException | RuntimeException e) {
+            done.complete(true);
             return CompletableFuture.failedFuture(e);
         }
     }
@@ -355,6 +360,11 @@ public final class RaftGroupHandle implements RaftGroup {
     /// opened again.
     public boolean ended() {
         return group().machine().ended();
+    }
+
+    /// Where this replica's committed log differs from a leader's log, if that was seen.
+    public Optional<Divergence> divergence() {
+        return group().machine().inbox().flatMap(GroupInbox::divergence);
     }
 
     /// Whether Ratis runs the group.

@@ -4,7 +4,10 @@ package io.varve.broker.raft;
 import io.varve.broker.memory.MemoryBudget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.ClientId;
@@ -29,7 +33,6 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
-import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +50,9 @@ public final class RaftNode implements AutoCloseable {
     private final RaftSettings settings;
     private final FatalHandler fatal;
     private final Lines lines;
+    private final ReceivedBytes received = new ReceivedBytes();
+    private final Map<UUID, ReceivedBytes.Share> shares = new ConcurrentHashMap<>();
+    private volatile UnaryOperator<RaftInbox> way = UnaryOperator.identity();
     private final @Nullable PeerTls tls;
     private final Map<RaftGroupId, DivisionStateMachine> machines = new ConcurrentHashMap<>();
     private volatile @Nullable RaftServer server;
@@ -63,7 +69,7 @@ public final class RaftNode implements AutoCloseable {
         this.tls = tls;
         this.settings = settings;
         this.fatal = fatal;
-        this.lines = new Lines(this::forLine, PeerTls.outgoing(tls), settings.entryBytesMax());
+        this.lines = new Lines(settings, this::openGroup, PeerTls.outgoing(tls));
     }
 
     /// A server that is not started yet: it has read nothing and listens nowhere.
@@ -76,7 +82,14 @@ public final class RaftNode implements AutoCloseable {
 
     /// Bounds the frames that have arrived from leaders by a budget.
     public RaftNode within(MemoryBudget budget) {
-        lines.within(budget);
+        received.within(budget);
+        return this;
+    }
+
+    /// Leads all requests of other brokers through an inbox that stands in front of the group's
+    /// own. Tests delay and lose messages there.
+    RaftNode through(UnaryOperator<RaftInbox> front) {
+        way = front;
         return this;
     }
 
@@ -84,18 +97,14 @@ public final class RaftNode implements AutoCloseable {
         return lines.sent();
     }
 
-    private Optional<Lines.Group> forLine(UUID group) {
-        RaftGroupId id = RaftGroupId.valueOf(group);
-        DivisionStateMachine machine = machines.get(id);
-        if (machine == null || machine.getLifeCycleState() == LifeCycle.State.NEW) {
-            return Optional.empty();
-        }
-        try {
-            RaftServer.Division division = started().getDivision(id);
-            return machine.lineThread().map(thread -> new Lines.Group(division, thread));
-        } catch (IOException _) {
-            return Optional.empty(); // it was closed meanwhile
-        }
+    private Optional<OpenGroup> openGroup(UUID group) {
+        DivisionStateMachine machine = machines.get(RaftGroupId.valueOf(group));
+        ReceivedBytes.Share memory = shares.get(group);
+        return machine == null || memory == null
+                ? Optional.empty()
+                : machine.inbox()
+                        .map(inbox ->
+                                new OpenGroup(way.apply(inbox), memory, machine.lineThread()));
     }
 
     private StateMachine machineOf(RaftGroupId group) {
@@ -116,6 +125,7 @@ public final class RaftNode implements AutoCloseable {
                 != null) {
             throw new IllegalStateException("raft group registered twice: group=" + group);
         }
+        shares.put(group, received.new Share());
     }
 
     /// Listens, and opens every group that the directory holds.
@@ -155,6 +165,11 @@ public final class RaftNode implements AutoCloseable {
                 parameters,
                 (builder, _) ->
                         builder.addService(PeerCalls.service(handlers))
+                                // It has the name of Ratis's service, and so replaces that.
+                                .addService(
+                                        new RaftService(
+                                                this::openGroup,
+                                                settings.electionTimeoutMin().dividedBy(4)))
 
                                 // Frees what a vanished peer holds here. Only servers object to
                                 // frequent pings, so older brokers answer these.
@@ -253,6 +268,7 @@ public final class RaftNode implements AutoCloseable {
                     });
         }
         machines.remove(id);
+        shares.remove(group);
         lines.close(group);
     }
 
@@ -261,6 +277,20 @@ public final class RaftNode implements AutoCloseable {
     /// @param directory of the node
     public static Path folderOf(Path directory, UUID group) {
         return directory.resolve(group.toString());
+    }
+
+    /// Makes a group that is closed forget which entries were committed. It applies them again from
+    /// its floor, as far as a leader confirms them. Durable when it returns.
+    ///
+    /// @param directory of the node
+    public static void forgetCommitted(Path directory, UUID group) throws IOException {
+        Path folder = folderOf(directory, group);
+        Path current = folder.resolve("current");
+        Files.deleteIfExists(current.resolve("raft-meta.conf")); // the last members that it applied
+        try (FileChannel names = FileChannel.open(current, StandardOpenOption.READ)) {
+            names.force(true);
+        }
+        AppliedMark.reset(folder.resolve("sm").resolve(AppliedMark.NAME));
     }
 
     private static boolean holds(RaftServer server, RaftGroupId id) {

@@ -2,7 +2,6 @@
 package io.varve.broker.raft;
 
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -11,7 +10,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpcWithProxy;
-import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.util.PeerProxyMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,15 +17,9 @@ import org.slf4j.LoggerFactory;
 /// Replaces Ratis's channels to a peer when they are silent. New channels look the name up again,
 /// and have no back-off.
 ///
-/// Ratis has no setting for this and does not give its channels out, so they are read from its
-/// fields; a version without them fails at the start. See decision 0042. Owner: its own thread.
+/// Ratis has no setting for this. See decision 0042. Owner: its own thread.
 final class RatisChannels implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RatisChannels.class);
-
-    private static final String CLIENT = "org.apache.ratis.grpc.server.GrpcServerProtocolClient";
-    private static final Field PEERS = field(PeerProxyMap.class.getName(), "peers");
-    private static final Field ENTRIES = field(CLIENT, "channel");
-    private static final Field HEARTBEATS = field(CLIENT, "hbChannel");
 
     /// @param entries also carries votes
     private record Pair(WatchedChannel entries, WatchedChannel heartbeats) {}
@@ -47,8 +39,7 @@ final class RatisChannels implements AutoCloseable {
     }
 
     private void look() {
-        for (Object key : ((Map<?, ?>) read(PEERS, proxies)).keySet()) {
-            RaftPeerId peer = (RaftPeerId) key;
+        for (RaftPeerId peer : RatisInside.peersOf(proxies)) {
             try {
                 if (!peer.equals(self)) {
                     look(peer, pairOf(peer));
@@ -61,14 +52,13 @@ final class RatisChannels implements AutoCloseable {
     }
 
     private Pair pairOf(RaftPeerId peer) throws IOException {
-        Object client = proxies.getProxy(peer);
-        ManagedChannel entries = (ManagedChannel) read(ENTRIES, client);
+        RatisInside.Channels now = RatisInside.channelsTo(peer, proxies);
         Pair pair = pairs.get(peer);
-        if (pair == null || !pair.entries.channel().equals(entries)) {
+        if (pair == null || !pair.entries.channel().equals(now.entries())) {
             pair =
                     new Pair(
-                            new WatchedChannel(entries),
-                            new WatchedChannel((ManagedChannel) read(HEARTBEATS, client)));
+                            new WatchedChannel(now.entries()),
+                            new WatchedChannel(now.heartbeats()));
             pairs.put(peer, pair);
         }
         return pair;
@@ -107,24 +97,6 @@ final class RatisChannels implements AutoCloseable {
 
         // It waits until the old connections are closed; other peers must not wait for that.
         Thread.ofPlatform().daemon().name("raft-reconnect").start(() -> proxies.resetProxy(peer));
-    }
-
-    private static Field field(String type, String name) {
-        try {
-            Field field = Class.forName(type).getDeclaredField(name);
-            field.setAccessible(true);
-            return field;
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("unknown version of Ratis: " + type + "." + name, e);
-        }
-    }
-
-    private static Object read(Field field, Object owner) {
-        try {
-            return field.get(owner);
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException("cannot read a field of Ratis: " + field, e);
-        }
     }
 
     @Override

@@ -37,8 +37,21 @@ final class RatisProperties {
                 p, ratis(settings.firstElectionTimeoutMin()));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
                 p, ratis(settings.firstElectionTimeoutMax()));
+        // Ratis's defaults, 3 s and 10 s, which here follow the time-outs of elections.
+        RaftServerConfigKeys.Rpc.setRequestTimeout(
+                p,
+                ratis(
+                        Duration.ofMillis(
+                                requestTimeoutMs(settings.electionTimeoutMin().toMillis()))));
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
+                p, ratis(settings.electionTimeoutMax().multipliedBy(5)));
         // By default a pause of a minute (a suspended machine) closes the server for good.
         RaftServerConfigKeys.setCloseThreshold(p, TimeDuration.valueOf(1, TimeUnit.DAYS));
+    }
+
+    /// How long a peer waits for the answer to a request.
+    static long requestTimeoutMs(long electionTimeoutMinMs) {
+        return 3 * electionTimeoutMinMs;
     }
 
     static int entryBytesMax(RaftProperties p) {

@@ -4,7 +4,6 @@ package io.varve.broker.raft;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -58,9 +57,6 @@ public interface ReplicatedLog {
 
     /// End (exclusive) of the indexes of all frames on this disk, of whatever term.
     long framesEnd();
-
-    /// Size of a frame's table and body; empty until it is written.
-    OptionalInt bytesOf(long term, long index);
 
     /// The table of a frame that is durable, to apply it after a start.
     ByteBuffer table(long term, long index) throws IOException;

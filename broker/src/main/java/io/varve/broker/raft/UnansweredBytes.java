@@ -4,9 +4,11 @@ package io.varve.broker.raft;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// Bytes of entries that one follower was sent and has not written yet. It holds them in memory
-/// meanwhile, and Ratis counts only messages: a follower that catches up on a slow disk would get
-/// half a gigabyte. Owner: the follower's appender.
+/// Decides how much more a follower is sent over gRPC. Ratis counts only messages: a follower that
+/// catches up on a slow disk would get half a gigabyte.
+///
+/// A follower may still hold what timed out. So after a time-out it gets one entry at a time, until
+/// it has written one. Owner: the follower's appender.
 final class UnansweredBytes {
     /// What a leader has in flight itself, so that a follower that keeps up is never held back.
     static final long BYTES_MAX = 24L << 20;
@@ -15,6 +17,8 @@ final class UnansweredBytes {
 
     private final Deque<Sent> sent = new ArrayDeque<>();
     private long bytes;
+    private long written = -1;
+    private boolean probing;
 
     void sent(long lastIndex, long more) {
         sent.add(new Sent(lastIndex, more));
@@ -24,9 +28,18 @@ final class UnansweredBytes {
     /// @param writtenIndex the last entry that the follower has
     /// @param anyOpen false when all messages were answered or given up
     boolean isFull(long writtenIndex, boolean anyOpen) {
+        probing &= writtenIndex <= written;
+        written = writtenIndex;
         while (!sent.isEmpty() && (!anyOpen || sent.getFirst().lastIndex() <= writtenIndex)) {
-            bytes -= sent.removeFirst().bytes();
+            Sent first = sent.removeFirst();
+            bytes -= first.bytes();
+            probing |= first.lastIndex() > writtenIndex;
         }
-        return bytes > BYTES_MAX;
+        return probing ? anyOpen : bytes > BYTES_MAX;
+    }
+
+    /// Whether the next message takes only one entry.
+    boolean isProbing() {
+        return probing;
     }
 }

@@ -9,6 +9,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Properties;
 import java.util.stream.Stream;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +31,23 @@ public final class UnbornGroups {
         Files.createDirectories(group);
         DurableFile.replace(
                 group.resolve(BEGAN_ALONE), group.resolve(BEGAN_ALONE + ".tmp"), new byte[0]);
+    }
+
+    /// Saves the members with which a group of several begins, before this replica votes. Replicas
+    /// that restart before the first entry would know no members, and could elect nobody. They are
+    /// saved as entry 0, which will name the same members.
+    ///
+    /// @param current the group's folder of that name
+    static void saveFirstMembers(Path current, RaftConfiguration members) throws IOException {
+        Path file = current.resolve("raft-meta.conf");
+        if (members.getCurrentPeers().size() > 1
+                && members.getLogEntryIndex() < 0
+                && !Files.exists(file)) {
+            DurableFile.replace(
+                    file,
+                    current.resolve("raft-meta.conf.tmp"),
+                    LogProtoUtils.toLogEntryProto(members, 0L, 0).toByteArray());
+        }
     }
 
     /// Call before the node is created.

@@ -2,6 +2,7 @@
 package io.varve.broker.server;
 
 import io.varve.broker.cluster.ShardFolders;
+import io.varve.broker.cluster.ShardLeaving;
 import io.varve.broker.cluster.ShardRuntime;
 import io.varve.broker.cluster.ShardRuntimes;
 import io.varve.broker.cluster.ShardSet;
@@ -66,6 +67,15 @@ final class HostedShards {
 
     /// Closes a shard that goes on without this broker, or was deleted, and deletes its files.
     void close(ShardId id) throws IOException {
+        end(id, shards::leave);
+    }
+
+    /// Closes a shard that is to be opened again.
+    void closeAndKeep(ShardId id) throws IOException {
+        end(id, shards::close);
+    }
+
+    private void end(ShardId id, ShardLeaving.Closer closer) throws IOException {
         try {
             loops.end(retentionJob(id));
         } catch (InterruptedException e) {
@@ -73,7 +83,7 @@ final class HostedShards {
             throw new IOException("interrupted while a shard was closed: shard=" + id, e);
         }
         runtimes.remove(id);
-        shards.leave(id);
+        closer.close(id);
         metrics.forget(id);
         metrics.forgetJob(retentionJob(id));
     }

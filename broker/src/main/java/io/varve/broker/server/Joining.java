@@ -83,7 +83,13 @@ final class Joining implements AutoCloseable {
                         hosted::open,
                         leaving,
                         membership::registered);
-        loops.repeat("shard-hosting", Duration.ZERO, hosting::hostNext);
+        loops.repeat(
+                "shard-hosting",
+                Duration.ZERO,
+                () -> {
+                    storage.diverged.rebuild(hosted::closeAndKeep, basics.exit);
+                    return hosting.hostNext();
+                });
         var readiness =
                 new Readiness(
                         identity.nodeId(), membership, metadata, storage.shards, control.lease);

@@ -8,6 +8,7 @@ import io.varve.broker.http.HttpUser;
 import io.varve.broker.http.RetentionRoutes;
 import io.varve.broker.http.Route;
 import io.varve.broker.memory.MemoryBudget;
+import io.varve.broker.metrics.ShardMetrics;
 import io.varve.broker.security.CertificateEnd;
 import io.varve.manifest.ShardId;
 import io.varve.manifest.metadata.LastRehearsal;
@@ -42,6 +43,7 @@ final class ReportService implements Service {
         basics = parts.basics();
         storage = parts.storage();
         started = basics.clock.instant();
+        ShardMetrics.showDiverged(basics.metrics.registry(), storage.diverged);
     }
 
     @Override
@@ -123,7 +125,8 @@ final class ReportService implements Service {
                                         .map(problem -> mount.topic() + ": " + problem))
                         .toList(),
                 rehearsalFailedAt(image),
-                parts.control().linkTroubles);
+                parts.control().linkTroubles,
+                storage.diverged.problems());
     }
 
     /// An older version has left only the row of the schedule.

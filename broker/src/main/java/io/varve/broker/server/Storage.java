@@ -7,6 +7,7 @@ import io.varve.broker.cluster.BucketCheckpoints;
 import io.varve.broker.cluster.ClusterOpening.BrokerPlace;
 import io.varve.broker.cluster.DataDirectory;
 import io.varve.broker.cluster.DirectoryIdentity;
+import io.varve.broker.cluster.DivergedReplicas;
 import io.varve.broker.cluster.ListenerAddresses;
 import io.varve.broker.cluster.PrivateFolders;
 import io.varve.broker.cluster.RaftPlace;
@@ -57,6 +58,7 @@ final class Storage {
     final ColdTier cold;
     final ShardSet shards;
     final ShardRuntimes runtimes;
+    final DivergedReplicas diverged;
     final PartitionReader reader;
     final DiskPressure pressure;
 
@@ -92,6 +94,7 @@ final class Storage {
         var archivePolicies =
                 new TopicArchivePolicies(
                         metadata, policies, config.archive(), basics.surroundings.isCopy());
+        diverged = new DivergedReplicas(directory, shards, basics.clock);
         runtimes =
                 basics.keep(
                         new ShardRuntimes(

@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -183,13 +182,6 @@ final class AppliedLog implements ReplicatedLog {
     @Override
     public long framesEnd() {
         return log.endIndex();
-    }
-
-    @Override
-    public OptionalInt bytesOf(long term, long index) {
-        return log.find(term, index).stream()
-                .mapToInt(at -> at.tableLength() + at.bodyLength())
-                .findAny();
     }
 
     @Override

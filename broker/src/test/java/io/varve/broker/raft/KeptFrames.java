@@ -8,7 +8,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -91,13 +90,6 @@ final class KeptFrames implements ReplicatedLog {
     @Override
     public long framesEnd() {
         return bodies.keySet().stream().mapToLong(LogPosition::index).max().orElse(-1) + 1;
-    }
-
-    @Override
-    public OptionalInt bytesOf(long term, long index) {
-        return holds(term, index)
-                ? OptionalInt.of(table(term, index).remaining() + body(term, index).remaining())
-                : OptionalInt.empty();
     }
 
     @Override
