@@ -101,6 +101,19 @@ tests:
         exp_samples:
           - { value: 1, labels: 'ALERTS{alertname="VarveShardUnderReplicated",alertstate="firing",severity="warning",job="varve"}' }
 
+  - name: VarveReplicaDiverged
+    interval: 1m
+    input_series:
+      - { series: 'varve_replicas_diverged{job="varve",instance="a"}', values: 0 0 1x15 }
+      - { series: 'varve_replicas_diverged{job="varve",instance="b"}', values: 0x17 }
+      - { series: 'varve_ready{job="varve",instance="b"}', values: 1x30 }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 1m, exp_samples: [] }
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 2m
+        exp_samples:
+          - { value: 1, labels: 'ALERTS{alertname="VarveReplicaDiverged",alertstate="firing",severity="critical",job="varve",instance="a"}' }
+
   - name: VarveRequestsFail
     interval: 1m
     input_series:

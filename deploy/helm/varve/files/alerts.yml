@@ -64,6 +64,13 @@ groups:
           summary: "{{ $value }} shards lack a replica: one more failure may stop writes."
           remedy: "`varve cluster health` names the brokers. Restart no other broker until it exits with 0."
           docs: docs/operations.md#replace-a-broker
+      - alert: VarveReplicaDiverged
+        expr: varve_replicas_diverged > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "A replica on {{ $labels.instance }} had committed entries that its leader lacks: acknowledged records may be lost."
+          remedy: "`varve cluster health` names the shard, and says whether the replica was rebuilt. Keep the logs of all brokers."
+          docs: docs/operations.md#a-replica-differs-from-its-leader
       # Only errors that are the broker's fault, and only when they go on.
       - alert: VarveRequestsFail
         expr: rate(varve_request_errors_total{code=~"UNKNOWN_SERVER_ERROR|KAFKA_STORAGE_ERROR"}[5m]) > 0
