@@ -17,4 +17,19 @@ class UnansweredBytesTest {
         unanswered.sent(30, 1);
         assertThat(unanswered.isFull(10, false)).as("messages were given up").isFalse();
     }
+
+    @Test
+    void afterATimeOutAFollowerGetsOneEntryAtATimeUntilItWritesAgain() {
+        UnansweredBytes unanswered = new UnansweredBytes();
+        unanswered.sent(10, 100);
+        assertThat(unanswered.isFull(5, true)).isFalse();
+
+        assertThat(unanswered.isFull(5, false)).isFalse();
+        assertThat(unanswered.isProbing()).isTrue();
+        unanswered.sent(6, 1);
+        assertThat(unanswered.isFull(5, true)).isTrue();
+
+        assertThat(unanswered.isFull(6, false)).isFalse();
+        assertThat(unanswered.isProbing()).isFalse();
+    }
 }

@@ -52,25 +52,12 @@ public final class ThreeRunningBrokers implements AutoCloseable {
 
     private static ThreeRunningBrokers start(
             Path directory, Map<String, String> settings, List<Integer> ports) throws Exception {
-        List<String> seeds = new ArrayList<>();
-        for (int id = 1; id <= BROKERS; id++) {
-            seeds.add(id + "@127.0.0.1:" + ports.get(id - 1));
-        }
         List<RunningBroker> started = new ArrayList<>();
         // On platform threads, as a broker starts: see decision 0035.
         try (ExecutorService starters = Executors.newCachedThreadPool()) {
             List<Future<RunningBroker>> starting = new ArrayList<>();
             for (int id = 1; id <= BROKERS; id++) {
-                Map<String, String> all = new HashMap<>();
-                all.put("node.id", String.valueOf(id));
-                all.put("broker.rack", "rack-" + id);
-                all.put("cluster.seeds", String.join(",", seeds));
-                all.put("raft.listener", "127.0.0.1:" + ports.get(id - 1));
-                all.put("log.dirs", directory.resolve("data-" + id).toString());
-                all.put("default.replication.factor", "3");
-                all.put("offsets.topic.replication.factor", "3");
-                all.put("offsets.topic.num.partitions", "3");
-                all.put("shards.per.broker", "1");
+                Map<String, String> all = settingsOf(id, directory, ports);
                 all.putAll(settings);
                 starting.add(starters.submit(() -> RunningBroker.start(directory, all)));
             }
@@ -79,6 +66,25 @@ public final class ThreeRunningBrokers implements AutoCloseable {
             }
         }
         return new ThreeRunningBrokers(started, directory, settings, ports);
+    }
+
+    /// What makes a broker one of the three.
+    static Map<String, String> settingsOf(int id, Path directory, List<Integer> ports) {
+        List<String> seeds = new ArrayList<>();
+        for (int seed = 1; seed <= BROKERS; seed++) {
+            seeds.add(seed + "@127.0.0.1:" + ports.get(seed - 1));
+        }
+        Map<String, String> all = new HashMap<>();
+        all.put("node.id", String.valueOf(id));
+        all.put("broker.rack", "rack-" + id);
+        all.put("cluster.seeds", String.join(",", seeds));
+        all.put("raft.listener", "127.0.0.1:" + ports.get(id - 1));
+        all.put("log.dirs", directory.resolve("data-" + id).toString());
+        all.put("default.replication.factor", "3");
+        all.put("offsets.topic.replication.factor", "3");
+        all.put("offsets.topic.num.partitions", "3");
+        all.put("shards.per.broker", "1");
+        return all;
     }
 
     /// Free a moment ago: brokers name each other's ports before they listen.

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.varve.cli.durability;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import io.varve.cli.faults.disk.Strace;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.TopicPartition;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A follower's disk takes nothing while producers write about 5 MB/s, and each broker has 400 MB
+/// of heap. No broker ends, and the follower catches up afterwards. `-Dstuck.seconds` is how long
+/// the disk is stuck.
+@Tag("long")
+class StuckFollowerIT {
+    private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
+    private static final Duration STUCK = Duration.ofSeconds(Long.getLong("stuck.seconds", 100));
+    private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final int RECORD_BYTES = 50_000;
+    private static final int RECORDS_PER_SECOND = 105;
+
+    @TempDir Path folder;
+
+    private interface Fault {
+        /// @return ends the fault
+        AutoCloseable begin(BrokerNode follower) throws Exception;
+    }
+
+    @Test
+    void aFollowerWithAFullDiskStaysWithinItsHeapAndCatchesUp() throws Exception {
+        Optional<SmallDisk> mounted = SmallDisk.mount(folder.resolve("disk"), 3_072);
+        assumeThat(mounted).as("no file system can be mounted here").isPresent();
+        try (SmallDisk disk = mounted.orElseThrow()) {
+            Path filler = disk.folder().resolve("filler");
+            survive(disk.folder().resolve("data"), _ -> {
+                long _ = Folders.fill(filler, 10 << 20);
+                return () -> Files.delete(filler);
+            });
+        }
+    }
+
+    @Test
+    void aFollowerWhoseFlushesHangStaysWithinItsHeapAndCatchesUp() throws Exception {
+        assumeThat(Strace.runs()).as("strace does not run here").isTrue();
+        survive(
+                folder.resolve("data"),
+                follower ->
+                        Strace.attach(
+                                follower.pid(),
+                                folder.resolve("strace.txt"),
+                                "fdatasync,fsync:delay_enter=3600s"));
+    }
+
+    private void survive(Path followersData, Fault fault) throws Exception {
+        SeededRecords records = SeededRecords.of(RECORD_BYTES, RECORD_BYTES + 1);
+        try (BrokerNodes cluster = BrokerNodes.in(folder.resolve("cluster"), 3)) {
+            List<BrokerNode> nodes = List.of(cluster.node(1), cluster.node(2), cluster.node(3));
+            nodes.forEach(StuckFollowerIT::withSmallHeap);
+            BrokerNode follower = cluster.node(3).with("log.dirs", followersData.toString());
+            cluster.start();
+            Cluster.create(cluster.kafka(), new NewTopic("orders", Map.of(0, List.of(1, 2, 3))));
+            try (SeededProducer producer = new SeededProducer(cluster.node(1).kafka(), 0, records, List.of(PARTITION))) {
+                producer.sendAll(100);
+                awaitInSync(cluster, 3);
+
+                try (AutoCloseable _ = fault.begin(follower)) {
+                    producer.start(RECORDS_PER_SECOND);
+                    awaitInSync(cluster, 2);
+                    Awaitility.await("all brokers live")
+                            .during(STUCK)
+                            .atMost(STUCK.plusSeconds(10))
+                            .failFast(() -> !nodes.stream().allMatch(BrokerNode::alive))
+                            .pollInterval(Duration.ofSeconds(1))
+                            .until(() -> nodes.stream().allMatch(BrokerNode::alive));
+                }
+                long writtenBytes = producer.acknowledgedCount() * RECORD_BYTES;
+                long freedNs = System.nanoTime();
+                awaitInSync(cluster, 3);
+
+                System.out.printf(
+                        "stuck for %d s, written=%d MB, in sync again after %d s%n",
+                        STUCK.toSeconds(),
+                        writtenBytes / 1_000_000,
+                        Duration.ofNanos(System.nanoTime() - freedNs).toSeconds());
+                producer.stop();
+                producer.flush();
+                assertThat(writtenBytes).as("producers went on").isGreaterThan(STUCK.toSeconds() * 1_000_000);
+                assertThat(nodes).allMatch(BrokerNode::alive);
+                ReadBack.of(cluster.kafka(), records, List.of(PARTITION)).requireAll(producer);
+            }
+        }
+    }
+
+    private static void withSmallHeap(BrokerNode node) {
+        node.launchedBy(arguments -> Stream.concat(Stream.of("../bin/varve"), Arrays.stream(arguments)).toList())
+                .withEnvironment("VARVE_JVM_OPTS", "-Xmx400m");
+    }
+
+    private static void awaitInSync(BrokerNodes cluster, int replicas) {
+        Awaitility.await(replicas + " replicas in sync")
+                .atMost(LIMIT)
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() ->
+                        Cluster.describe(cluster.node(1).kafka(), List.of("orders")).stream()
+                                .allMatch(topic -> topic.partitions().getFirst().isr().size() == replicas));
+    }
+}
