@@ -164,7 +164,8 @@ final class ExploredLife {
     /// Most faults of Raft need an election, so no leader leads for long.
     private void endLeadership() {
         RealReplica leader = group.leader().orElse(null);
-        if (leader == null || (leader == silenced && System.nanoTime() - silencedNs < 3 * TIMEOUT.toNanos())) {
+        if (leader == null
+                || (leader == silenced && System.nanoTime() - silencedNs < 3 * TIMEOUT.toNanos())) {
             return;
         }
         if (random.nextInt(3) == 0) {

@@ -12,10 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,14 +33,16 @@ final class HardSchedulesTest {
     void create(@TempDir Path directory) {
         group = new RealGroup(directory, 3, 0, Duration.ofSeconds(1), 1);
         pauses =
-                ThreadPauses.of(group, (_, text) -> {
-                    if (Thread.currentThread().getName().endsWith(HELD_THREAD)
-                            && text != null
-                            && text.startsWith("appending entries")) {
-                        paused.complete(true);
-                        resumed.join();
-                    }
-                });
+                ThreadPauses.of(
+                        group,
+                        (_, text) -> {
+                            if (Thread.currentThread().getName().endsWith(HELD_THREAD)
+                                    && text != null
+                                    && text.startsWith("appending entries")) {
+                                paused.complete(true);
+                                resumed.join();
+                            }
+                        });
     }
 
     @AfterEach
@@ -117,7 +116,9 @@ final class HardSchedulesTest {
         AtomicBoolean heardHeartbeat = new AtomicBoolean();
         group.network =
                 message -> {
-                    if (message.to() == cutOff.id && message.hasEntries() && !heardHeartbeat.get()) {
+                    if (message.to() == cutOff.id
+                            && message.hasEntries()
+                            && !heardHeartbeat.get()) {
                         message.fail();
                     } else {
                         message.deliver();
@@ -127,7 +128,8 @@ final class HardSchedulesTest {
                     }
                 };
 
-        await("in sync").until(() -> group.isInSync() || cutOff.run().raft().divergence().isPresent());
+        await("in sync")
+                .until(() -> group.isInSync() || cutOff.run().raft().divergence().isPresent());
         assertThat(cutOff.run().raft().divergence()).isEmpty();
     }
 
@@ -148,7 +150,9 @@ final class HardSchedulesTest {
         CountDownLatch heartbeats = new CountDownLatch(12);
         group.network =
                 message -> {
-                    if (message.to() == follower.id && message.isAppend() && !message.hasEntries()) {
+                    if (message.to() == follower.id
+                            && message.isAppend()
+                            && !message.hasEntries()) {
                         heartbeats.countDown();
                     }
                     message.deliver();
@@ -171,14 +175,19 @@ final class HardSchedulesTest {
     /// Stops the next entry between Ratis's check and its append.
     ///
     /// @param cutOff hears nothing from now on
-    private CompletableFuture<RaftMessage> pauseNextEntryAt(RealReplica follower, RealReplica cutOff) {
+    private CompletableFuture<RaftMessage> pauseNextEntryAt(
+            RealReplica follower, RealReplica cutOff) {
         CompletableFuture<RaftMessage> entry = new CompletableFuture<>();
         group.network =
                 message -> {
                     if (message.touches(cutOff)) {
                         message.fail();
-                    } else if (message.to() == follower.id && message.hasEntries() && entry.complete(message)) {
-                        Thread.ofPlatform().name(follower.name() + HELD_THREAD).start(message::deliver);
+                    } else if (message.to() == follower.id
+                            && message.hasEntries()
+                            && entry.complete(message)) {
+                        Thread.ofPlatform()
+                                .name(follower.name() + HELD_THREAD)
+                                .start(message::deliver);
                     } else {
                         message.deliver();
                     }

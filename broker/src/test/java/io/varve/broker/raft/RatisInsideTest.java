@@ -61,9 +61,11 @@ final class RatisInsideTest {
                 .until(() ->
                         Thread.getAllStackTraces().entrySet().stream()
                                 .filter(each -> each.getKey().getName().contains(group.peerBits))
-                                .filter(each -> each.getKey().getName().endsWith("StateMachineUpdater"))
+                                .filter(each ->
+                                        each.getKey().getName().endsWith("StateMachineUpdater"))
                                 .flatMap(each -> Arrays.stream(each.getValue()))
-                                .anyMatch(frame -> frame.getClassName().equals(KeptSignal.class.getName())));
+                                .anyMatch(frame ->
+                                        frame.getClassName().equals(KeptSignal.class.getName())));
     }
 
     @Test
@@ -111,11 +113,13 @@ final class RatisInsideTest {
     void eachPeerHasOneChannelForEntriesAndOneForHeartbeats() throws IOException {
         RealReplica leader = start(3, 0, SHORT);
         RaftServer server = leader.run().raft().group().server();
-        PeerProxyMap<?> proxies = ((RaftServerRpcWithProxy<?, ?>) server.getServerRpc()).getProxies();
+        PeerProxyMap<?> proxies =
+                ((RaftServerRpcWithProxy<?, ?>) server.getServerRpc()).getProxies();
         RealReplica follower = group.after(leader);
 
         assertThat(RatisInside.peersOf(proxies)).contains(follower.run().division().getId());
-        RatisInside.Channels channels = RatisInside.channelsTo(follower.run().division().getId(), proxies);
+        RatisInside.Channels channels =
+                RatisInside.channelsTo(follower.run().division().getId(), proxies);
         assertThat(channels.entries()).isNotSameAs(channels.heartbeats());
         assertThat(List.of(channels.entries().authority(), channels.heartbeats().authority()))
                 .containsOnly("127.0.0.1:" + follower.member().port());
@@ -158,7 +162,8 @@ final class RatisInsideTest {
 
         synchronized (division) {
             voting.start();
-            await("it waits for the monitor").until(() -> voting.getState() == Thread.State.BLOCKED);
+            await("it waits for the monitor")
+                    .until(() -> voting.getState() == Thread.State.BLOCKED);
             assertThat(division.getInfo().getCurrentTerm()).isEqualTo(term);
         }
 
@@ -183,7 +188,12 @@ final class RatisInsideTest {
         Path current = current(leader);
         String other = group.after(leader).name().toString();
         assertThat(current.resolve(VoteFile.NAME))
-                .hasContent("term=" + leader.run().raft().role().term() + "\nvotedFor=" + leader.name() + "\n");
+                .hasContent(
+                        "term="
+                                + leader.run().raft().role().term()
+                                + "\nvotedFor="
+                                + leader.name()
+                                + "\n");
 
         group.network = RaftMessage::fail;
         leader.cutPower();
@@ -192,7 +202,8 @@ final class RatisInsideTest {
         leader.start();
         leader.join(List.of());
 
-        RaftStorageMetadata found = leader.run().division().getRaftStorage().getMetadataFile().getMetadata();
+        RaftStorageMetadata found =
+                leader.run().division().getRaftStorage().getMetadataFile().getMetadata();
         assertThat(found.getVotedFor()).hasToString(other);
         assertThat(leader.run().raft().role().term()).isEqualTo(77);
     }

@@ -30,15 +30,15 @@ import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 
 /// Some [RealReplica]s of one shard on loopback ports, with their bucket of checkpoints and their
 /// clients. Every message passes [#network], and [#rules] watch all that happens. Thread-safe.
@@ -174,7 +174,8 @@ final class RealGroup implements CheckpointSource, AutoCloseable {
         return produce(leader.run(), 10).completeOnTimeout(false, 5, TimeUnit.SECONDS).join();
     }
 
-    /// Whether each member has applied all that the leader has, and shows every acknowledged record.
+    /// Whether each member has applied all that the leader has, and shows every acknowledged
+    /// record.
     boolean isInSync() {
         RealReplica.Run leader = leader().flatMap(RealReplica::running).orElse(null);
         if (leader == null || leader.raft().settledMembers().isEmpty()) {
@@ -185,7 +186,9 @@ final class RealGroup implements CheckpointSource, AutoCloseable {
                 .map(member -> replica(member.name().nodeId()).run().shard())
                 .allMatch(shard ->
                         shard.appliedEndIndex() >= end
-                                && shard.partition(RealReplica.PARTITION).orElseThrow().highWatermark()
+                                && shard.partition(RealReplica.PARTITION)
+                                                .orElseThrow()
+                                                .highWatermark()
                                         >= rules.acknowledgedEnd());
     }
 
@@ -195,7 +198,9 @@ final class RealGroup implements CheckpointSource, AutoCloseable {
     }
 
     static ConditionFactory await(String what) {
-        return Awaitility.await(what).atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(5));
+        return Awaitility.await(what)
+                .atMost(Duration.ofSeconds(60))
+                .pollInterval(Duration.ofMillis(5));
     }
 
     /// On the thread that has applied an entry, or loaded a checkpoint.

@@ -63,7 +63,8 @@ final class DivergedReplicaTest {
 
         begin(1);
         await("it ends for its metadata").until(() -> !running.get(1).ends.isEmpty());
-        assertThat(running.get(1).ends.peek()).contains("differs from its leader's", "start this broker again");
+        assertThat(running.get(1).ends.peek())
+                .contains("differs from its leader's", "start this broker again");
         running.remove(1).close();
         start(1);
 
@@ -83,7 +84,10 @@ final class DivergedReplicaTest {
     }
 
     private void begin(int id) throws Exception {
-        running.put(id, RunningBroker.begin(directory, ThreeRunningBrokers.settingsOf(id, directory, ports)));
+        running.put(
+                id,
+                RunningBroker.begin(
+                        directory, ThreeRunningBrokers.settingsOf(id, directory, ports)));
     }
 
     private void start(int... ids) throws Exception {
@@ -131,11 +135,14 @@ final class DivergedReplicaTest {
     private Map<String, Object> client() {
         return Map.of(
                 "bootstrap.servers",
-                running.values().stream().map(each -> each.broker.kafka()).collect(Collectors.joining(",")));
+                running.values().stream()
+                        .map(each -> each.broker.kafka())
+                        .collect(Collectors.joining(",")));
     }
 
     private void produce(String... values) throws Exception {
-        try (var producer = new KafkaProducer<>(client(), new StringSerializer(), new StringSerializer())) {
+        try (var producer =
+                new KafkaProducer<>(client(), new StringSerializer(), new StringSerializer())) {
             for (String value : values) {
                 var _ = producer.send(new ProducerRecord<>(PARTITION.topic(), 0, "", value)).get();
             }
@@ -144,13 +151,15 @@ final class DivergedReplicaTest {
 
     private List<String> consume(int count) {
         List<String> values = new ArrayList<>();
-        try (var consumer = new KafkaConsumer<>(client(), new StringDeserializer(), new StringDeserializer())) {
+        try (var consumer =
+                new KafkaConsumer<>(client(), new StringDeserializer(), new StringDeserializer())) {
             consumer.assign(List.of(PARTITION));
             consumer.seek(PARTITION, 0);
             await("all records")
                     .pollInSameThread()
                     .until(() -> {
-                        consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
+                        consumer.poll(Duration.ofMillis(100))
+                                .forEach(record -> values.add(record.value()));
                         return values.size() >= count;
                     });
         }
@@ -159,10 +168,18 @@ final class DivergedReplicaTest {
 
     private void awaitEqualReplicas() {
         await("equal replicas")
-                .until(() -> running.values().stream().map(DivergedReplicaTest::appliedEnds).distinct().count() == 1);
+                .until(() ->
+                        running.values().stream()
+                                        .map(DivergedReplicaTest::appliedEnds)
+                                        .distinct()
+                                        .count()
+                                == 1);
     }
 
     private static Map<?, Long> appliedEnds(RunningBroker broker) {
-        return broker.dataShards().stream().collect(Collectors.toMap(Shard::id, shard -> ((LocalShard) shard).appliedEndIndex()));
+        return broker.dataShards().stream()
+                .collect(
+                        Collectors.toMap(
+                                Shard::id, shard -> ((LocalShard) shard).appliedEndIndex()));
     }
 }

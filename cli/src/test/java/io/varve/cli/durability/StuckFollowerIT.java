@@ -44,10 +44,12 @@ class StuckFollowerIT {
         assumeThat(mounted).as("no file system can be mounted here").isPresent();
         try (SmallDisk disk = mounted.orElseThrow()) {
             Path filler = disk.folder().resolve("filler");
-            survive(disk.folder().resolve("data"), _ -> {
-                long _ = Folders.fill(filler, 10 << 20);
-                return () -> Files.delete(filler);
-            });
+            survive(
+                    disk.folder().resolve("data"),
+                    _ -> {
+                        long _ = Folders.fill(filler, 10 << 20);
+                        return () -> Files.delete(filler);
+                    });
         }
     }
 
@@ -71,7 +73,8 @@ class StuckFollowerIT {
             BrokerNode follower = cluster.node(3).with("log.dirs", followersData.toString());
             cluster.start();
             Cluster.create(cluster.kafka(), new NewTopic("orders", Map.of(0, List.of(1, 2, 3))));
-            try (SeededProducer producer = new SeededProducer(cluster.node(1).kafka(), 0, records, List.of(PARTITION))) {
+            try (SeededProducer producer =
+                    new SeededProducer(cluster.node(1).kafka(), 0, records, List.of(PARTITION))) {
                 producer.sendAll(100);
                 awaitInSync(cluster, 3);
 
@@ -96,7 +99,9 @@ class StuckFollowerIT {
                         Duration.ofNanos(System.nanoTime() - freedNs).toSeconds());
                 producer.stop();
                 producer.flush();
-                assertThat(writtenBytes).as("producers went on").isGreaterThan(STUCK.toSeconds() * 1_000_000);
+                assertThat(writtenBytes)
+                        .as("producers went on")
+                        .isGreaterThan(STUCK.toSeconds() * 1_000_000);
                 assertThat(nodes).allMatch(BrokerNode::alive);
                 ReadBack.of(cluster.kafka(), records, List.of(PARTITION)).requireAll(producer);
             }
@@ -104,7 +109,8 @@ class StuckFollowerIT {
     }
 
     private static void withSmallHeap(BrokerNode node) {
-        node.launchedBy(arguments -> Stream.concat(Stream.of("../bin/varve"), Arrays.stream(arguments)).toList())
+        node.launchedBy(arguments ->
+                        Stream.concat(Stream.of("../bin/varve"), Arrays.stream(arguments)).toList())
                 .withEnvironment("VARVE_JVM_OPTS", "-Xmx400m");
     }
 
@@ -114,6 +120,7 @@ class StuckFollowerIT {
                 .pollInterval(Duration.ofSeconds(1))
                 .until(() ->
                         Cluster.describe(cluster.node(1).kafka(), List.of("orders")).stream()
-                                .allMatch(topic -> topic.partitions().getFirst().isr().size() == replicas));
+                                .allMatch(topic ->
+                                        topic.partitions().getFirst().isr().size() == replicas));
     }
 }
