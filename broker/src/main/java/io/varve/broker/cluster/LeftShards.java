@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.cluster;
 
+import io.varve.broker.log.DurableFile;
 import io.varve.broker.raft.RaftGroups;
 import io.varve.broker.raft.RaftNode;
 import io.varve.manifest.ShardId;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -25,19 +24,13 @@ record LeftShards(DataDirectory directory, String clusterId) {
         Path folder = directory.shard(shard);
         if (Files.exists(folder)) {
             Files.move(folder, left(folder), StandardCopyOption.ATOMIC_MOVE);
-            sync(directory.shards());
+            DurableFile.syncFolder(directory.shards());
         }
         deleteLeft(shard);
     }
 
     private static Path left(Path folder) {
         return folder.resolveSibling(folder.getFileName() + LEFT);
-    }
-
-    private static void sync(Path folder) throws IOException {
-        try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
     }
 
     /// What a crash left. Before Raft starts, which opens every group that it finds.

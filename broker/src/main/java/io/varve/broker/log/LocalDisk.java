@@ -76,9 +76,7 @@ public final class LocalDisk implements DiskFiles {
 
     @Override
     public void syncDirectory() throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        DurableFile.syncFolder(directory);
     }
 
     @Override

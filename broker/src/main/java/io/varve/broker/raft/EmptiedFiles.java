@@ -43,7 +43,7 @@ final class EmptiedFiles {
     }
 
     private static void mend(Path current, RaftSettings settings) throws IOException {
-        Path members = current.resolve("raft-meta.conf");
+        Path members = current.resolve(UnbornGroups.MEMBERS_FILE);
         if (isEmptied(members)) {
             Files.delete(members);
             LOG.warn(

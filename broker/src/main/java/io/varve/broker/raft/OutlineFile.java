@@ -7,10 +7,8 @@ import io.varve.manifest.VersionTooNewException;
 import io.varve.manifest.codec.Crc32c;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,9 +40,7 @@ final class OutlineFile {
             return Optional.empty();
         }
         // A killed process may have left a name that a power cut would still take back.
-        try (FileChannel names = FileChannel.open(folder, StandardOpenOption.READ)) {
-            names.force(true);
-        }
+        DurableFile.syncFolder(folder);
         return Optional.of(decode(ByteBuffer.wrap(Files.readAllBytes(file)), file.toString()));
     }
 

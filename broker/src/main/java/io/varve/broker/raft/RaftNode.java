@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.raft;
 
+import io.varve.broker.log.DurableFile;
 import io.varve.broker.memory.MemoryBudget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -286,10 +285,8 @@ public final class RaftNode implements AutoCloseable {
     public static void forgetCommitted(Path directory, UUID group) throws IOException {
         Path folder = folderOf(directory, group);
         Path current = folder.resolve("current");
-        Files.deleteIfExists(current.resolve("raft-meta.conf")); // the last members that it applied
-        try (FileChannel names = FileChannel.open(current, StandardOpenOption.READ)) {
-            names.force(true);
-        }
+        Files.deleteIfExists(current.resolve(UnbornGroups.MEMBERS_FILE));
+        DurableFile.syncFolder(current);
         AppliedMark.reset(folder.resolve("sm").resolve(AppliedMark.NAME));
     }
 

@@ -18,6 +18,9 @@ import org.slf4j.LoggerFactory;
 /// first and writes its members with the first entry. A folder without both would come back as a
 /// group without members, which nobody ever leads. Stateless.
 public final class UnbornGroups {
+    /// Ratis keeps the last members that it has applied in this file.
+    static final String MEMBERS_FILE = "raft-meta.conf";
+
     private static final Logger LOG = LoggerFactory.getLogger(UnbornGroups.class);
 
     /// An empty file in the folder of a group that began with this broker as its only member.
@@ -39,13 +42,13 @@ public final class UnbornGroups {
     ///
     /// @param current the group's folder of that name
     static void saveFirstMembers(Path current, RaftConfiguration members) throws IOException {
-        Path file = current.resolve("raft-meta.conf");
+        Path file = current.resolve(MEMBERS_FILE);
         if (members.getCurrentPeers().size() > 1
                 && members.getLogEntryIndex() < 0
                 && !Files.exists(file)) {
             DurableFile.replace(
                     file,
-                    current.resolve("raft-meta.conf.tmp"),
+                    current.resolve(MEMBERS_FILE + ".tmp"),
                     LogProtoUtils.toLogEntryProto(members, 0L, 0).toByteArray());
         }
     }
@@ -85,14 +88,13 @@ public final class UnbornGroups {
             }
             try (Stream<Path> files = Files.list(current)) {
                 if (files.map(file -> file.getFileName().toString())
-                        .anyMatch(
-                                name -> name.startsWith("log_") || name.equals("raft-meta.conf"))) {
+                        .anyMatch(name -> name.startsWith("log_") || name.equals(MEMBERS_FILE))) {
                     return false;
                 }
             }
             return alone
                     || Files.exists(current.resolveSibling(BEGAN_ALONE))
-                    || neverVoted(current.resolve("raft-meta"));
+                    || neverVoted(current.resolve(VoteFile.NAME));
         } catch (IOException e) {
             throw new java.io.UncheckedIOException("cannot read raft folder: " + current, e);
         }
