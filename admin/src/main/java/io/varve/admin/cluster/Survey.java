@@ -124,8 +124,9 @@ public record Survey(ClusterState state, SortedMap<Integer, BrokerReport> report
     public List<String> divergedReplicas() {
         return details().entrySet().stream()
                 .flatMap(broker ->
-                        Stream.ofNullable(broker.getValue().divergedReplicas())
-                                .flatMap(List::stream)
+                        Objects.requireNonNullElse(
+                                        broker.getValue().divergedReplicas(), List.<String>of())
+                                .stream()
                                 .map(line -> "broker=" + broker.getKey() + ", " + line))
                 .toList();
     }
