@@ -35,10 +35,9 @@ final class HardSchedulesTest {
         pauses =
                 ThreadPauses.of(
                         group,
-                        (_, text) -> {
+                        (logger, _) -> {
                             if (Thread.currentThread().getName().endsWith(HELD_THREAD)
-                                    && text != null
-                                    && text.startsWith("appending entries")) {
+                                    && logger.equals(GroupLog.class.getName())) {
                                 paused.complete(true);
                                 resumed.join();
                             }

@@ -18,7 +18,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
-import org.slf4j.LoggerFactory;
 
 /// Runs [ExploredLife]s side by side, with one seed after the other, until a rule is broken or the
 /// time is over. `bin/explore-raft` starts it; docs/faults.md describes it.
@@ -73,7 +72,6 @@ public final class ScheduleExplorer {
             }
             options.put(arguments[i], Long.parseLong(arguments[i + 1]));
         }
-        var _ = LoggerFactory.getILoggerFactory(); // other threads would get a stand-in meanwhile
         System.out.println("First seed: " + options.get("--seed"));
         // In memory where that is possible: the disk that matters here is a fake.
         Path memory = Path.of("/dev/shm");

@@ -13,7 +13,14 @@ import org.slf4j.Marker;
 /// Other groups in the process are left alone: a thread counts if its name has the group's bits.
 /// Thread-safe.
 final class ThreadPauses extends TurboFilter implements AutoCloseable {
-    private final LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+    /// SLF4J gives out a stand-in while another thread sets the logging up.
+    private final LoggerContext loggers =
+            (LoggerContext)
+                    RealGroup.await("logging is set up")
+                            .until(
+                                    LoggerFactory::getILoggerFactory,
+                                    LoggerContext.class::isInstance);
+
     private final String peerBits;
     private final Point point;
 
@@ -31,7 +38,7 @@ final class ThreadPauses extends TurboFilter implements AutoCloseable {
     static ThreadPauses of(RealGroup group, Point point) {
         ThreadPauses pauses = new ThreadPauses(group.peerBits, point);
         pauses.start();
-        pauses.context.addTurboFilter(pauses);
+        pauses.loggers.addTurboFilter(pauses);
         return pauses;
     }
 
@@ -53,6 +60,6 @@ final class ThreadPauses extends TurboFilter implements AutoCloseable {
 
     @Override
     public void close() {
-        context.getTurboFilterList().remove(this);
+        loggers.getTurboFilterList().remove(this);
     }
 }
