@@ -4,11 +4,15 @@ package io.varve.broker.cluster;
 import io.varve.broker.raft.Divergence;
 import io.varve.broker.raft.RaftGroupHandle;
 import io.varve.broker.shard.LocalShard;
+import io.varve.manifest.ShardId;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// Rebuilds replicas whose committed log differs from their leader's, and reports them. A data
 /// shard is closed here and opened again by [ShardHosting]; for the metadata the broker ends.
@@ -16,9 +20,16 @@ import java.util.Optional;
 ///
 /// Owner of [#rebuild]: the thread that hosts shards. [#problems] is thread-safe.
 public final class DivergedReplicas {
+    private static final String BEING_REBUILT = "; it is being rebuilt";
+    private static final String KEPT =
+            "; the bucket agrees with this replica, so it is not rebuilt";
+
     private final DataDirectory directory;
     private final ShardSet shards;
     private final InstantSource clock;
+
+    /// Shards that were closed here for their rebuild.
+    private final Map<ShardId, Divergence> closed = new ConcurrentHashMap<>();
 
     public DivergedReplicas(DataDirectory directory, ShardSet shards, InstantSource clock) {
         this.directory = directory;
@@ -28,6 +39,7 @@ public final class DivergedReplicas {
 
     /// @param closer ends a shard here and keeps its files
     public void rebuild(ShardLeaving.Closer closer, BrokerExit exit) {
+        closed.keySet().removeIf(this::isOver);
         for (ShardSet.Opened opened : List.copyOf(shards.shards().values())) {
             LocalShard shard = opened.shard();
             Divergence found = divergenceOf(shard).orElse(null);
@@ -43,6 +55,7 @@ public final class DivergedReplicas {
                             fact + "; start this broker again, and it rebuilds the replica",
                             new IllegalStateException(found.toString()));
                 } else {
+                    closed.put(shard.id(), found);
                     closer.close(shard.id());
                 }
             } catch (IOException e) {
@@ -51,21 +64,25 @@ public final class DivergedReplicas {
         }
     }
 
+    /// Whether a shard that was closed is open again, or was deleted here.
+    private boolean isOver(ShardId id) {
+        return shards.shards().containsKey(id.shard()) || !Files.exists(directory.shard(id));
+    }
+
     /// One line for each replica that differs now, or was rebuilt within the last day.
     public List<String> problems() {
-        List<String> problems = new ArrayList<>();
+        Map<Integer, String> problems = new TreeMap<>();
+        closed.forEach((id, found) -> problems.put(id.shard(), found + BEING_REBUILT));
         for (ShardSet.Opened opened : shards.shards().values()) {
             LocalShard shard = opened.shard();
             divergenceOf(shard)
-                    .map(found ->
-                            found
-                                    + (isBelowFloor(found, shard)
-                                            ? "; the bucket agrees with this replica, so it is not rebuilt"
-                                            : "; it is being rebuilt"))
+                    .map(found -> found + (isBelowFloor(found, shard) ? KEPT : BEING_REBUILT))
                     .or(() -> fileOf(shard).recentRebuild(clock.instant()))
-                    .ifPresent(text -> problems.add("shard=" + shard.id().shard() + ", " + text));
+                    .ifPresent(text -> problems.put(shard.id().shard(), text));
         }
-        return problems;
+        return problems.entrySet().stream()
+                .map(each -> "shard=" + each.getKey() + ", " + each.getValue())
+                .toList();
     }
 
     private static Optional<Divergence> divergenceOf(LocalShard shard) {

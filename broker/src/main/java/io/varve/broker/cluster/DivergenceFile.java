@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -50,14 +51,16 @@ record DivergenceFile(Path folder) {
     /// Call before the shard is opened. May be interrupted at any point.
     ///
     /// @param raft the directory of the Raft node
-    void rebuildIfRequested(DiskFiles log, Path raft, UUID group) throws IOException {
+    void rebuildIfRequested(DiskFiles log, Path raft, UUID group, Instant now) throws IOException {
         if (!Files.exists(pending())) {
             return;
         }
         long floorEnd = LocalShard.checkpointIn(folder).map(ShardCheckpoint::endIndex).orElse(0L);
         ShardLog.forgetCommitted(log, floorEnd);
         RaftNode.forgetCommitted(raft, group);
+        Files.setLastModifiedTime(pending(), FileTime.from(now));
         Files.move(pending(), done(), StandardCopyOption.ATOMIC_MOVE);
+        DurableFile.syncFolder(folder);
         LOG.warn(
                 "a replica that differed from its leader is rebuilt from its floor: folder={}, floorEnd={}",
                 folder,

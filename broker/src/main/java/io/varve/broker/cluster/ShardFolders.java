@@ -69,7 +69,7 @@ public record ShardFolders(
         LocalizedNames.rename(logFolder);
         LocalDisk disk = new LocalDisk(logFolder);
         new DivergenceFile(folder)
-                .rebuildIfRequested(disk, directory.raft(), RaftGroups.idOf(clusterId, id));
+                .rebuildIfRequested(disk, directory.raft(), RaftGroups.idOf(clusterId, id), clock.instant());
         ShardLog log =
                 ShardLog.open(
                         disk,

@@ -17,7 +17,7 @@ public record Divergence(long index, long ownTerm, long leaderTerm, String leade
     ///
     /// @param request of a leader whose term is not older than this replica's
     static Optional<Divergence> between(GroupLog log, AppendEntriesRequestProto request) {
-        long committed = log.getLastCommittedIndex();
+        long committed = log.lastKnownCommitted();
         TermIndexProto previous = request.getPreviousLog();
         if (request.hasPreviousLog() && previous.getIndex() <= committed) {
             Optional<Divergence> found = at(previous.getIndex(), previous.getTerm(), log, request);

@@ -217,12 +217,12 @@ final class GroupLog extends RaftLogBase {
     protected CompletableFuture<Long> truncateImpl(long index) {
         checkLogState();
         try (AutoCloseableLock _ = writeLock()) {
-            if (index <= getLastCommittedIndex()) {
+            if (index <= lastKnownCommitted()) {
                 throw new IllegalStateException(
                         "a committed entry would be dropped: index="
                                 + index
                                 + ", committed="
-                                + getLastCommittedIndex());
+                                + lastKnownCommitted());
             }
             return replace(outline.cutAt(index));
         }
@@ -311,6 +311,11 @@ final class GroupLog extends RaftLogBase {
     @Override
     public EntryWithData getEntryWithData(long index) {
         throw new UnsupportedOperationException("entries are read by NextEntries: index=" + index);
+    }
+
+    /// Ratis forgets its commit index at a restart, so what the last process applied counts too.
+    long lastKnownCommitted() {
+        return Math.max(getLastCommittedIndex(), machine.appliedEndAtStart() - 1);
     }
 
     /// The term of a committed entry; empty when it is not known here any more.

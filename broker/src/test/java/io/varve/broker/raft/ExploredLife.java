@@ -119,7 +119,8 @@ final class ExploredLife {
                 report);
     }
 
-    /// In each life other loggers are the places where threads are slow.
+    /// In each life other loggers are the places where threads are slow. In a burst, where requests
+    /// overtake each other, threads are slow everywhere.
     private ThreadPauses.Point pauses() {
         int salt = random.nextInt() | 1;
         Random chance = new Random(random.nextLong());
@@ -128,6 +129,8 @@ final class ExploredLife {
             if (faulty && chance.nextInt(isSlowPlace ? 6 : 600) == 0) {
                 long pauseNs = chance.nextLong(TIMEOUT.toNanos() >> chance.nextInt(5));
                 LockSupport.parkNanos(pauseNs);
+            } else if (faulty && network.isInBurst() && chance.nextInt(4) == 0) {
+                LockSupport.parkNanos(chance.nextLong(TIMEOUT.toNanos() / 8));
             }
         };
     }

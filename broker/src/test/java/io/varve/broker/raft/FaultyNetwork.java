@@ -43,6 +43,8 @@ final class FaultyNetwork implements Consumer<RaftMessage> {
     private long newestLeaderTerm;
     private boolean healed;
 
+    private volatile long lastBurstNs = System.nanoTime();
+
     FaultyNetwork(RealGroup group, long seed) {
         this.group = group;
         this.random = new Random(seed);
@@ -88,6 +90,11 @@ final class FaultyNetwork implements Consumer<RaftMessage> {
         if (spells.values().removeIf(spell -> now - spell.endNs() > 0)) {
             burst(take(message -> !spells.containsKey(wayOf(message))));
         }
+    }
+
+    /// Whether several messages have just been let go together.
+    boolean isInBurst() {
+        return System.nanoTime() - lastBurstNs < timeoutNs / 4;
     }
 
     synchronized void heal() {
@@ -190,6 +197,9 @@ final class FaultyNetwork implements Consumer<RaftMessage> {
     private void burst(List<RaftMessage> messages) {
         if (random.nextInt(3) == 0) {
             Collections.shuffle(messages, random);
+        }
+        if (messages.size() > 1) {
+            lastBurstNs = System.nanoTime();
         }
         long gapMaxNs = 1L << random.nextInt(10, 21);
         long delayNs = 0;

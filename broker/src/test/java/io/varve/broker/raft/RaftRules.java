@@ -5,6 +5,7 @@ import io.varve.archiver.CommittedFrame;
 import io.varve.broker.memory.MemoryBudget;
 import io.varve.broker.write.ShardLimits;
 import io.varve.manifest.state.PartitionState;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -14,11 +15,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /// Checks Raft's properties, the clients' history and the memory that replicas hold, from the
@@ -31,11 +35,22 @@ final class RaftRules {
     /// @param byTerm the entry was committed in this term or an earlier one
     private record Committed(long term, long byTerm) {}
 
-    private record Vote(int voter, long term) {}
+    private record InTerm(int replica, long term) {}
+
+    /// @param last the candidate's last entry
+    private record Grant(long term, LogPosition last) {}
+
+    private static final Comparator<LogPosition> UP_TO_DATE =
+            Comparator.comparingLong(LogPosition::term).thenComparingLong(LogPosition::index);
 
     private final Set<Long> electionTerms = new HashSet<>();
-    private final Map<Long, Integer> leaders = new HashMap<>();
-    private final Map<Vote, Integer> votes = new HashMap<>();
+    private final NavigableMap<Long, Integer> leaders = new TreeMap<>();
+    private final Map<InTerm, Integer> votes = new HashMap<>();
+    /// Both by the voter and the term of a leader: the last entry that the voter acknowledged to it,
+    /// and the voter's first vote while there was no later leader.
+    private final Map<InTerm, LogPosition> stored = new HashMap<>();
+
+    private final Map<InTerm, Grant> nextVotes = new HashMap<>();
     private final Map<LogPosition, Integer> contents = new HashMap<>();
     private final Map<LogPosition, Long> previousTerms = new HashMap<>();
     private final NavigableMap<Long, Committed> committed = new TreeMap<>();
@@ -90,10 +105,50 @@ final class RaftRules {
                     && reply.getServerReply().getSuccess()) {
                 same(
                         votes,
-                        new Vote(message.from(), ask.getCandidateTerm()),
+                        new InTerm(message.from(), ask.getCandidateTerm()),
                         message.to(),
                         "two votes in a term");
+                granted(message.from(), ask);
             }
+        } else if (message.reply() instanceof AppendEntriesReplyProto reply
+                && reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS
+                && message.append().getEntriesCount() > 0) {
+            LogEntryProto last = message.append().getEntriesList().getLast();
+            InTerm key = new InTerm(message.from(), message.append().getLeaderTerm());
+            stored.merge(
+                    key,
+                    new LogPosition(last.getTerm(), last.getIndex()),
+                    BinaryOperator.maxBy(UP_TO_DATE));
+            checkVote(key);
+        }
+    }
+
+    private void granted(int voter, RequestVoteRequestProto ask) {
+        if (!leaders.isEmpty() && leaders.lastKey() < ask.getCandidateTerm()) {
+            TermIndexProto last = ask.getCandidateLastEntry();
+            InTerm key = new InTerm(voter, leaders.lastKey());
+            nextVotes.putIfAbsent(
+                    key,
+                    new Grant(
+                            ask.getCandidateTerm(),
+                            new LogPosition(last.getTerm(), last.getIndex())));
+            checkVote(key);
+        }
+    }
+
+    /// The step on which Raft's proof rests that a leader has all that was committed. Only a later
+    /// leader can take an entry from a replica that has acknowledged it.
+    private void checkVote(InTerm key) {
+        LogPosition entry = stored.get(key);
+        Grant vote = nextVotes.get(key);
+        if (entry != null && vote != null && UP_TO_DATE.compare(entry, vote.last()) > 0) {
+            broken(
+                    "replica "
+                            + key.replica()
+                            + " acknowledges "
+                            + entry
+                            + ", and votes for a candidate that lacks it: "
+                            + vote);
         }
     }
 
