@@ -110,7 +110,7 @@
     <test.threads>3</test.threads>
     <!-- The same for tests of *IT, which mostly wait for processes; methods of one class run side by side too. -->
     <test.processes>3</test.processes>
-    <!-- Tags of tests that are left out. Those with @Tag("long") run in .ci/long, and in turns in .ci/run. -->
+    <!-- Tags of tests that are left out. Those with @Tag("long") run when .ci/features chooses them. -->
     <test.without>long</test.without>
 
     <!--

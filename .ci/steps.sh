@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# What .ci/run and .ci/long share. Reading it chooses the JDK and draws the seed of the run.
+# What .ci/run and .ci/long share. Reading it chooses the JDK and the seed of the run.
 
 step() { printf '\n=== %s (after %d:%02d)\n' "$*" $((SECONDS / 60)) $((SECONDS % 60)); }
 fail() { printf 'FAILED: %s\n' "$*" >&2; exit 1; }
@@ -9,7 +9,8 @@ JAVA_HOME=$(bin/jdk25 "$0") || exit 1
 export JAVA_HOME AWS_EC2_METADATA_DISABLED=true
 "$JAVA_HOME/bin/java" -version
 
-seed=${CI_SEED:-$((RANDOM << 15 | RANDOM))}
+# The same sources get the same seed.
+seed=${CI_SEED:-$(($(git ls-files -s -- '*/src/*' | cksum | cut -d ' ' -f 1) % (1 << 30) + 1))}
 [[ $seed =~ ^[1-9][0-9]{0,17}$ ]] || fail "CI_SEED is not a number above 0: $seed"
 echo "Seed: $seed"
 
@@ -33,6 +34,7 @@ install_tools() {
     apt-get install -y --no-install-recommends "${missing[@]}" || fail "apt-get install ${missing[*]}"
   fi
   { command -v prometheus && command -v promtool; } >/dev/null || unpack_prometheus || fail "apt-get download prometheus"
+  [[ -x $own_tools/bin/mypy ]] || install_by_pip mypy mypy==1.18.2
   wait "$helm_installed" || fail "helm could not be installed"
   kcat -V
   strace -V | head -n 1
@@ -45,6 +47,23 @@ install_tools() {
 
 own_tools=${TEST_SERVERS:-$HOME/.cache/varve}/tools
 PATH=$PATH:$own_tools/bin
+
+install_by_pip() { # command requirement
+  python3 -m venv "$own_tools/$1" && "$own_tools/$1/bin/pip" install -q "$2" || fail "pip install $2"
+  ln -sf "../$1/bin/$1" "$own_tools/bin/"
+}
+
+install_servers() {
+  for name in minio azurite; do
+    bin/test-servers "$name" install || fail "the test server $name could not be installed"
+  done
+}
+
+# .ci/features, with what its tests need.
+features() { # argument...
+  command -v aws >/dev/null || install_by_pip aws 'awscli==1.42.*'
+  TEST_SERVERS_REQUIRED="minio azurite" within 14400 .ci/features "$@"
+}
 
 # Debian's package is only unpacked: installing it would start a service.
 unpack_prometheus() (

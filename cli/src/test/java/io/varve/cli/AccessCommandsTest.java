@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// `acl`, `quota`, `config`, `token` and `user password` against a broker with logins and ACLs.
 @Tag("long")
-@Tag("every-turn")
+@Tag("every-run")
 class AccessCommandsTest {
     @TempDir static Path folder;
 

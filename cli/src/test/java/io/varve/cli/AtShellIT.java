@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What only a process has: pipes that others close, and signals.
 @Tag("long")
-@Tag("turn-5")
 class AtShellIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -165,7 +165,6 @@ class LinkFollowTest {
 
     @Test
     @Tag("long")
-    @Tag("turn-2")
     void partitionsAndSettingsFollowAndADeletionOnlyIfAsked() throws Exception {
         WatchedLink backup = link("stays");
         source.done("topic create goes --partitions 1");

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A link to a source that asks for TLS and a login.
 @Tag("long")
-@Tag("turn-4")
 class LinkLoginTest {
     private static final String PASSWORD = "open-sesame";
     private static final String KEY = "delegation.token.secret.key";

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A link whose own cluster is lost or cannot take the records, and one whose source is replaced.
 @Tag("long")
-@Tag("turn-2")
 class LinkTroubleTest {
     private static final Map<String, String> LARGE_BATCHES =
             Map.of("message.max.bytes.limit", "30000000");

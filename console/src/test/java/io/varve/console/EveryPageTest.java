@@ -137,7 +137,7 @@ class EveryPageTest {
     }
 
     @Test
-    @Tag("every-turn")
+    @Tag("every-run")
     void aUserWhoMayReadOneTopicSeesNoOther() throws Exception {
         Crawl crawl = new Crawl(broker.session("alice")).routes(routes, "orders", GROUP);
 
@@ -159,7 +159,7 @@ class EveryPageTest {
     /// An answer may repeat the name that was asked for. It must not tell it from one that does not
     /// exist.
     @Test
-    @Tag("every-turn")
+    @Tag("every-run")
     void askingForAHiddenNameIsLikeAskingForNone() throws Exception {
         Caller alice = broker.session("alice");
         for (Route route : routes) {
@@ -181,7 +181,7 @@ class EveryPageTest {
     }
 
     @Test
-    @Tag("every-turn")
+    @Tag("every-run")
     void aUserWhoMayOnlyReadChangesNothing() throws Exception {
         Caller session = broker.session("alice");
         Caller alice = session.with("csrf-token", session.token());
@@ -221,7 +221,7 @@ class EveryPageTest {
     }
 
     @Test
-    @Tag("every-turn")
+    @Tag("every-run")
     void withoutALoginNoPageOrNewRouteAnswers() throws Exception {
         for (Route route : routes) {
             if (route.access() == Route.Access.PAGE || route.access() == Route.Access.USER) {
@@ -239,7 +239,7 @@ class EveryPageTest {
     }
 
     @Test
-    @Tag("every-turn")
+    @Tag("every-run")
     void markupStaysText() throws Exception {
         Caller admin = broker.session(ConsoleBroker.ADMIN);
         Crawl crawl = new Crawl(admin).routes(routes, "orders", GROUP);
@@ -281,7 +281,6 @@ class EveryPageTest {
 
     @Test
     @Tag("browser")
-    @Tag("turn-4")
     void inABrowserNoPageMakesAnElementOfMarkup() throws Exception {
         Set<String> paths = new HashSet<>();
         var pages =

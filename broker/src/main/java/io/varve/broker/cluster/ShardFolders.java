@@ -69,7 +69,8 @@ public record ShardFolders(
         LocalizedNames.rename(logFolder);
         LocalDisk disk = new LocalDisk(logFolder);
         new DivergenceFile(folder)
-                .rebuildIfRequested(disk, directory.raft(), RaftGroups.idOf(clusterId, id), clock.instant());
+                .rebuildIfRequested(
+                        disk, directory.raft(), RaftGroups.idOf(clusterId, id), clock.instant());
         ShardLog log =
                 ShardLog.open(
                         disk,

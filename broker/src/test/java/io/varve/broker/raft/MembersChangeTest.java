@@ -124,7 +124,6 @@ class MembersChangeTest {
     /// The change needs the second voter, which is away until the leader has given up.
     @Test
     @Tag("long")
-    @Tag("turn-1")
     void aLeaderThatIsElectedInTheMiddleOfAChangeOfRolesFinishesIt() throws Exception {
         add();
         open(0, List.of(nodes.get(0).self()));

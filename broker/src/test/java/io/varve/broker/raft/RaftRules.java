@@ -46,8 +46,9 @@ final class RaftRules {
     private final Set<Long> electionTerms = new HashSet<>();
     private final NavigableMap<Long, Integer> leaders = new TreeMap<>();
     private final Map<InTerm, Integer> votes = new HashMap<>();
-    /// Both by the voter and the term of a leader: the last entry that the voter acknowledged to it,
-    /// and the voter's first vote while there was no later leader.
+
+    /// Both by the voter and the term of a leader: the last entry that the voter acknowledged to
+    /// it, and the voter's first vote while there was no later leader.
     private final Map<InTerm, LogPosition> stored = new HashMap<>();
 
     private final Map<InTerm, Grant> nextVotes = new HashMap<>();

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Two of three disks and the bucket are set back to an earlier state, and go on without the third
 /// broker. That broker then has committed entries that no leader has, in the metadata and in data.
 @Tag("long")
-@Tag("every-turn")
+@Tag("every-run")
 final class DivergedReplicaTest {
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
     private static final List<String> SET_BACK = List.of("data-2", "data-3", "bucket");

@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// More brokers than vote on the metadata: all of them lead partitions, and the others go on when
 /// one that only observes stops.
 @Tag("long")
-@Tag("turn-1")
 class SevenBrokersTest {
     private static final int BROKERS = 7;
     private static final int PARTITIONS = 2 * BROKERS;

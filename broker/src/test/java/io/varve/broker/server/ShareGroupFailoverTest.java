@@ -38,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Share consumers on three brokers, of which one leaves.
 @Tag("long")
-@Tag("turn-2")
 @Order(1)
 final class ShareGroupFailoverTest {
     private static final int RECORDS = 3_000;

@@ -317,7 +317,6 @@ final class ShareGroupsTest {
 
     @Test
     @Tag("long") // a start costs as much as all others together
-    @Tag("turn-0")
     void aBrokerThatStartsAgainKnowsWhatIsDone() throws Exception {
         send(0, 4);
         try (var consumer = explicit()) {

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// bucket, finds no record of a secure demo. The same search finds those of a plain one: records
 /// are not compressed.
 @Tag("long")
-@Tag("turn-4")
 class CleartextIT {
     private static final int RECORDS = 300;
 

@@ -42,7 +42,6 @@ class DevIT {
 
     @Test
     @Tag("long")
-    @Tag("turn-0")
     void whatWasAcknowledgedSurvivesKillAndStop() throws Exception {
         long seed = SeededRecords.drawSeed();
         SplittableRandom random = new SplittableRandom(seed);
@@ -112,7 +111,6 @@ class DevIT {
 
     @Test
     @Tag("long")
-    @Tag("turn-1")
     void neitherAForeignBucketNorAnEmptyDiskIsTakenForItsOwn() throws Exception {
         Path ours = folder.resolve("ours");
         Path theirs = folder.resolve("theirs");

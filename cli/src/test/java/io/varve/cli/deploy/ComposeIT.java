@@ -18,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// The services of the compose file, with its commands and variables. Only paths differ from
 /// Docker: see [Network].
 @Tag("long")
-@Tag("turn-5")
 class ComposeIT {
     private static final Map<String, String> GIVEN =
             Map.of("ADMIN_PASSWORD", "it's a \"long\" one", "MINIO_PASSWORD", "varve-test-secret");

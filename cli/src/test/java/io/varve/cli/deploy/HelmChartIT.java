@@ -25,7 +25,6 @@ class HelmChartIT {
     @TempDir Path folder;
 
     @Test
-    @Tag("turn-3")
     void aSecureClusterStartsServesAndTakesBackAPodAtANewAddress() throws Exception {
         Chart chart = Chart.of("--set", "bucket.url=" + BUCKET, "--set", Chart.SECURE);
         try (var network = new Network(folder)) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Alert rules and dashboards in a real Prometheus that scrapes a real broker.
 @Order(1)
 @Tag("long")
-@Tag("every-turn")
+@Tag("every-run")
 class MonitoringTest {
     private static final String SELECTOR = "\\b((?:varve_\\w+|up)\\b(?:\\{[^}]*})?)";
 

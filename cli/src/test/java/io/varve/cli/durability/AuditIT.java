@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// stopped, and after a restore; and one object that is gone, changed or strange is named, and
 /// comes back from others or from the broker's disk.
 @Tag("long")
-@Tag("every-turn")
+@Tag("every-run")
 class AuditIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int AUDITS_WHILE_IT_WRITES = 12;

@@ -44,7 +44,6 @@ class AuditTablesIT {
 
     @Test
     @Tag("long")
-    @Tag("turn-3")
     void theTablesSayWhatTheJsonSaysAndTheExamplesFindWhatIsWrong() throws Exception {
         Path bucket = writtenBucket();
         JsonNode healthy = audit(0, bucket, "--parquet", folder.resolve("sunday").toString());

@@ -134,7 +134,6 @@ class BucketAwayIT {
     /// empty one.
     @Test
     @Tag("long")
-    @Tag("turn-2")
     void aBrokerThatStartsWithoutItsBucketMakesNoOther() throws Exception {
         SeededRecords records = SeededRecords.of(100, 2_000);
         try (BrokerNode broker = BrokerNode.in(folder).with("archive.interval.ms", "200").start()) {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// in a broker with 512 MB of heap. `-Dcold.megabytes=200 -Dcold.readers=1000` for more than the
 /// default.
 @Tag("long")
-@Tag("every-turn")
+@Tag("every-run")
 class ColdReadIT {
     private static final int MEGABYTES = Integer.getInteger("cold.megabytes", 24);
     private static final int READERS = Integer.getInteger("cold.readers", 50);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Counts what one small record costs three brokers together, from its request to its answer.
 /// Heartbeats are counted too, so the limits leave room for a slow machine. Needs strace.
 @Tag("long")
-@Tag("every-turn")
+@Tag("every-run")
 class CommitCostIT {
     private static final int RECORDS = 400;
     private static final int BROKERS = 3;

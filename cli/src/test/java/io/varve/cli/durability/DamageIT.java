@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// One changed bit, or a file cut short, on local disk or in the bucket: what, where and what to do
 /// is said, wrong data is never served, and what is not touched goes on where it can.
 @Tag("long")
-@Tag("every-turn")
+@Tag("every-run")
 class DamageIT {
     @TempDir static Path folder;
     private static DamagedCluster cluster;

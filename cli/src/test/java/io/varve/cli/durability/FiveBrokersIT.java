@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Five brokers with a topic of every replication factor: what each factor promises holds, and the
 /// bucket of five restores onto two.
 @Tag("long")
-@Tag("turn-0")
 class FiveBrokersIT {
     private static final int BROKERS = 5;
     private static final int PARTITIONS = 2;

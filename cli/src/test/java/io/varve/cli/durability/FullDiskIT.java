@@ -24,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// itself when there is room. Needs a file system of its own, in memory, and so the right to mount
 /// one.
 @Tag("long")
-@Tag("turn-1")
 class FullDiskIT {
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
     private static final int DISK_MEGABYTES = 192;

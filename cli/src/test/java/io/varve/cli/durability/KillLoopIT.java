@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Producers go on while their broker is killed and started again, on the same data, again and
 /// again. `-Dkill.seconds=120` for longer than the default.
 @Tag("long")
-@Tag("every-turn")
+@Tag("every-run")
 class KillLoopIT {
     private static final int SECONDS = Integer.getInteger("kill.seconds", 10);
     private static final int PRODUCERS = 3;

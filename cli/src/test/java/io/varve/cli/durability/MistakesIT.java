@@ -104,7 +104,6 @@ class MistakesIT {
 
     @Test
     @Tag("long")
-    @Tag("turn-2")
     void retentionAndTombstonesAreUndoneAndTheWholeClusterGoesBackAndForth() throws Exception {
         mend(
                 "records were cut off",

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three brokers become four, then three again without the one that founded the cluster: nothing is
 /// lost. Prints how long partitions stood still.
 @Tag("long")
-@Tag("turn-2")
 class ResizeIT {
     private static final int PARTITIONS = 6;
     private static final int RECORDS_PER_SECOND = 100;

@@ -290,7 +290,7 @@ class RestoreIT {
 
     @Test
     @Tag("long")
-    @Tag("every-turn")
+    @Tag("every-run")
     void aRestoreThatIsKilledAnywhereIsRunAgainAndEndsTheSame() throws Exception {
         SeededRecords records = SeededRecords.of(100, 2_000);
         try (BrokerNode broker = node("cluster").start()) {

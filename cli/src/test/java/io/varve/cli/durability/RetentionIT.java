@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Retention and DeleteRecords over both tiers: the earliest offset moves, the objects below leave
 /// the bucket after their grace, and nothing above does.
 @Tag("long")
-@Tag("every-turn")
+@Tag("every-run")
 class RetentionIT {
     private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final int VALUE_BYTES = 8_000;

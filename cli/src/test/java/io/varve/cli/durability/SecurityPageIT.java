@@ -39,7 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// run in a shell at a terminal, a folder for each machine, and the test types what they ask for.
 /// Only addresses, paths and the broker's account are replaced, and `sudo` changes no user.
 @Tag("long")
-@Tag("turn-4")
 class SecurityPageIT {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```\\w+\\n(.*?)^```");
     private static final Pattern ADDRESS = Pattern.compile("10\\.0\\.0\\.\\d(:\\d+)?");

@@ -252,7 +252,6 @@ class SmallPodIT {
     }
 
     @Test
-    @Tag("turn-1")
     void anIdleReplicaOfAShardTakesAtMostTwoMebibytes() throws Exception {
         double few = idleMib(2);
         double many = idleMib(32);

@@ -47,7 +47,6 @@ class TopicRestoreIT {
 
     @Test
     @Tag("long")
-    @Tag("turn-4")
     void aDeletedTopicComesBackOnThreeBrokersAndGoesOn() throws Exception {
         comesBackWhileTheClusterRunsAndGoesOn(3);
     }

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// a restore from the bucket. `-Dtransactions.seconds=120` for longer, `-Dsim.seed=N` for the same
 /// again.
 @Tag("long")
-@Tag("every-turn")
+@Tag("every-run")
 class TransactionsIT {
     private static final int SECONDS = Integer.getInteger("transactions.seconds", 15);
     private static final int BROKERS = 3;

@@ -44,7 +44,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// A broker whose bucket answers each request after 30 ms, as stores in a cloud do.
 /// `-Dfar.long=true` for the size at which that once hurt.
 @Tag("long")
-@Tag("turn-5")
 class FarBucketIT {
     private static final boolean LONG = Boolean.getBoolean("far.long");
     private static final Duration ANSWER_AFTER = Duration.ofMillis(30);

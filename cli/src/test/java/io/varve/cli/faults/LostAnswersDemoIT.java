@@ -31,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// the server has carried out, and breaks off as many: of puts, reads, listings, deletes. Random:
 /// the seed is in the message, and `-Dsim.seed=N` chooses the same share of answers again.
 @Tag("long")
-@Tag("turn-3")
 class LostAnswersDemoIT {
     private static final Map<Fault, Integer> PER_MILLE =
             Map.of(Fault.LOSE_ANSWER, 33, Fault.CUT_ANSWER, 33);

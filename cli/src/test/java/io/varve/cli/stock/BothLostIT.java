@@ -26,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Varve is the backup of a Kafka cluster, and both are lost with their disks. Varve is killed
 /// under load. Kafka lives a moment longer, so that the test can read what was committed.
 @Tag("long")
-@Tag("turn-3")
 class BothLostIT {
     /// Nothing compacts these meanwhile.
     private static final List<String> TOPICS =

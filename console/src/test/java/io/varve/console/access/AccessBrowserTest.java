@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// An administrator sets up a client by clicks, and finds each step in the audit log.
 @Tag("browser")
 @Tag("long")
-@Tag("every-turn")
+@Tag("every-run")
 class AccessBrowserTest {
     private static final String ODD = "<img src=x onerror=alert(1)>";
 

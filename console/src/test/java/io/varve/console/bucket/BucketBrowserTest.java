@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BucketBrowserTest {
     @Test
     @Tag("long")
-    @Tag("every-turn")
+    @Tag("every-run")
     void damageIsFoundAndRepairedByClicks(@TempDir Path folder) throws Exception {
         Path bucket = folder.resolve("<b>bucket");
         String url = bucket.toUri().toString();

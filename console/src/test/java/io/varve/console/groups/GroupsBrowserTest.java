@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The groups pages, by clicks.
 @Tag("browser")
 @Tag("long")
-@Tag("every-turn")
+@Tag("every-run")
 final class GroupsBrowserTest {
     private static final String MARKUP = "<img src=x onerror=alert(1)> & ../\"a\"";
 

@@ -23,7 +23,7 @@ class HomeBrowserTest {
 
     @Test
     @Tag("long")
-    @Tag("every-turn")
+    @Tag("every-run")
     void oneBrokerFromItsFirstRunToARefusedDrain(@TempDir Path folder) throws Exception {
         try (ConsoleBroker broker = ConsoleBroker.start(folder, Map.of("broker.rack", MARKUP));
                 Browser browser = Browser.at(broker.url())) {

@@ -372,7 +372,7 @@ class RecordsTest {
     @Test
     @Tag("browser")
     @Tag("long")
-    @Tag("every-turn")
+    @Tag("every-run")
     void aPersonReadsSearchesAndWrites() throws Exception {
         fillShop();
         broker.addUser("dana");

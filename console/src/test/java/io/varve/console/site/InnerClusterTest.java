@@ -44,7 +44,7 @@ class InnerClusterTest {
 
     @Test
     @Tag("long")
-    @Tag("every-turn")
+    @Tag("every-run")
     void aUserReachesEveryBrokerWithItsOwnRightsOnly() throws Exception {
 
         List<ConsoleBroker> brokers = ConsoleBroker.three(folder, ConsoleBroker.withAcls(Map.of()));

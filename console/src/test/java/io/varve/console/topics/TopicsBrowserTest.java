@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("browser")
 @Tag("long")
-@Tag("every-turn")
+@Tag("every-run")
 class TopicsBrowserTest {
     private static final String MARKUP = "<img src=x onerror=alert(1)>";
     private static final long HOUR_MS = 3_600_000;
