@@ -41,6 +41,7 @@ class OverviewTest {
     private @Nullable String bucketError;
     private @Nullable String rehearsalFailedAt;
     private List<String> damaged = List.of();
+    private List<String> diverged = List.of();
     private List<String> paused = List.of();
     private List<Certificate> certificates = List.of();
 
@@ -115,6 +116,20 @@ class OverviewTest {
 
         assertThat(overview().safety().state()).isEqualTo(Safety.State.unknown);
         assertThat(overview().concerns().getFirst().nextStep()).contains("rehearse again");
+    }
+
+    @Test
+    void aReplicaThatDiffersFromItsLeaderIsCriticalAndUnhealthy() throws Exception {
+        assertThat(survey().health(List.of()).problems()).isEmpty();
+
+        diverged = List.of("shard=1, index=4");
+
+        assertThat(overview().concerns().getFirst().details())
+                .containsExactly("broker=2, shard=1, index=4");
+        assertThat(survey().health(List.of()).problems())
+                .singleElement()
+                .asString()
+                .contains("broker=2, shard=1, index=4", "acknowledged records may be lost");
     }
 
     @Test
@@ -230,10 +245,12 @@ class OverviewTest {
     }
 
     private Overview overview() throws CommandFailure {
-        return Overview.of(
-                Survey.of(
-                        List.of(answering(report(1)), answering(report(2))),
-                        Duration.ofMinutes(1)));
+        return Overview.of(survey());
+    }
+
+    private Survey survey() throws CommandFailure {
+        return Survey.of(
+                List.of(answering(report(1)), answering(report(2))), Duration.ofMinutes(1));
     }
 
     private static BrokerApi answering(BrokerReport report) {
@@ -289,6 +306,6 @@ class OverviewTest {
                         List.of(),
                         rehearsalFailedAt,
                         List.of(),
-                        List.of()));
+                        id == 2 ? diverged : List.of()));
     }
 }

@@ -56,6 +56,8 @@ class EveryMomentIsACrashTest {
     @TempDir Path temporary;
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void aRestoreIsRightWheneverTheClusterIsLost() throws Exception {
         forEachSeed(this::run);
     }

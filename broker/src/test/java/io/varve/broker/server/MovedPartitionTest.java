@@ -27,12 +27,15 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Partitions move between brokers while an idempotent producer writes to them: each record is
 /// there once, in order, also after all brokers started anew, and the others stay where they are.
 @Order(1)
+@Tag("long")
+@Tag("every-run")
 class MovedPartitionTest {
     private static final int PARTITIONS = 4;
 
