@@ -57,6 +57,7 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PolicyViolationException;
@@ -192,7 +193,6 @@ class LinkedTopicCrashTest {
     }
 
     private static void move(CopiedPartition copy) {
-        int shard = copy.view().shard().shard();
         try (Admin admin = Admin.create(copy.client())) {
             Operator.until(
                     "the partition is asked to move",
@@ -210,12 +210,19 @@ class LinkedTopicCrashTest {
             Operator.until(
                     "it has moved",
                     () ->
-                            copy.view().shard().shard() != shard
+                            replicasOf(admin).equals(List.of(2, 3))
                                     && admin.listPartitionReassignments()
                                             .reassignments()
                                             .get()
                                             .isEmpty());
         }
+    }
+
+    private static List<Integer> replicasOf(Admin admin) throws Exception {
+        var topics = admin.describeTopics(List.of(NAME.topic())).allTopicNames().get();
+        return topics.get(NAME.topic()).partitions().getFirst().replicas().stream()
+                .map(Node::id)
+                .toList();
     }
 
     private static void restoreAsOrdinaryTopic(

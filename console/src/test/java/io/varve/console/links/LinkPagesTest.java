@@ -53,7 +53,7 @@ class LinkPagesTest {
             assertThat(admin.get("/access/audit-log").body()).contains("/api/v1/links/prod");
 
             try (Browser browser = Browser.at(here.url())) {
-                browser.open("/links").logIn(ConsoleBroker.ADMIN).sees("following").check("links");
+                browser.logIn(ConsoleBroker.ADMIN).open("/links").sees("following").check("links");
                 browser.click("prod").sees("was deleted at the source").check("link");
                 browser.click("Pause").click("Pause").sees("The link is paused");
             }

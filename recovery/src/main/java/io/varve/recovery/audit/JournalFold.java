@@ -7,6 +7,7 @@ import io.varve.manifest.ShardId;
 import io.varve.manifest.checkpoint.ShardCheckpoint;
 import io.varve.manifest.history.Break;
 import io.varve.manifest.history.ShardWalk;
+import io.varve.manifest.history.StrayJournals;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.pack.DirectSegment;
 import io.varve.manifest.pack.PackFacts;
@@ -113,7 +114,8 @@ final class JournalFold {
     }
 
     /// The next one in the order of their names.
-    void next(ObjectInfo object, long firstIndex, Reading<PackIndex> reading) {
+    void next(
+            ObjectInfo object, long firstIndex, Reading<PackIndex> reading, StrayJournals strays) {
         String key = object.key();
         switch (reading) {
             case Reading.Bad<PackIndex> bad -> {
@@ -122,8 +124,16 @@ final class JournalFold {
                 nextIndex = -1; // its end is not known
             }
             case Reading.Whole<PackIndex>(PackIndex index) -> {
-                follows(firstIndex);
-                next(object, index);
+                if (strays.isStray(index.facts(), nextIndex)) {
+                    add(
+                            object,
+                            Kind.ORPHAN,
+                            Severity.WARNING,
+                            "journal of a replaced leader repeats entries of another, and is ignored");
+                } else {
+                    follows(firstIndex);
+                    next(object, index);
+                }
             }
         }
     }

@@ -6,6 +6,7 @@ import io.varve.manifest.checkpoint.CheckpointStore;
 import io.varve.manifest.checkpoint.DoomedObject;
 import io.varve.manifest.checkpoint.JournalRef;
 import io.varve.manifest.checkpoint.ShardCheckpoint;
+import io.varve.manifest.history.StrayJournals;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.key.ObjectName;
 import io.varve.manifest.pack.PackFacts;
@@ -351,12 +352,13 @@ final class LiveShardAudit {
             }
             return;
         }
+        StrayJournals strays = new StrayJournals(following);
         for (int at = 0; at < following.size(); at += WINDOW) {
             List<ObjectInfo> window =
                     following.subList(at, Math.min(following.size(), at + WINDOW));
             List<Reading<PackIndex>> readings = ParallelReads.map(window, this::following);
             for (int i = 0; i < window.size(); i++) {
-                fold.next(window.get(i), firstIndexOf(window.get(i)), readings.get(i));
+                fold.next(window.get(i), firstIndexOf(window.get(i)), readings.get(i), strays);
             }
         }
     }

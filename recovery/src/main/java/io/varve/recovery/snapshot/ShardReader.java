@@ -12,6 +12,7 @@ import io.varve.manifest.checkpoint.ShardCheckpoint;
 import io.varve.manifest.generation.ClusterFiles;
 import io.varve.manifest.history.Break;
 import io.varve.manifest.history.ShardWalk;
+import io.varve.manifest.history.StrayJournals;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.key.ObjectName;
 import io.varve.manifest.metadata.MetadataFold;
@@ -394,6 +395,7 @@ final class ShardReader {
                         .toList();
         following = opener.withThinned(following, walk.endIndex(), tickEnd.orElse(Long.MAX_VALUE));
         closeIndex = walk.endIndex();
+        StrayJournals strays = new StrayJournals(following);
         int atOnce = atOnce(JOURNALS_AT_ONCE);
         for (int from = 0; from < following.size(); from += atOnce) {
             List<ObjectInfo> some =
@@ -405,7 +407,7 @@ final class ShardReader {
                                     opener.open(
                                             object.key(), object.bytes(), null, metadata != null));
             for (int i = 0; i < some.size(); i++) {
-                next(some.get(i), found.get(i));
+                next(some.get(i), found.get(i), strays);
             }
         }
     }
@@ -416,7 +418,8 @@ final class ShardReader {
                 : -1;
     }
 
-    private void next(ObjectInfo object, JournalTail tail) throws ObjectStoreException {
+    private void next(ObjectInfo object, JournalTail tail, StrayJournals strays)
+            throws ObjectStoreException {
         if (!(tail instanceof JournalTail.Read read)) {
             findings.add(JournalTail.unreadable(tail, object.key(), Severity.CORRUPT));
             passOver(object);
@@ -439,6 +442,10 @@ final class ShardReader {
                                     + object.key()
                                     + ", end="
                                     + closeIndex));
+            seen(index);
+            return;
+        }
+        if (!broken && strays.isStray(facts, walk.endIndex())) {
             seen(index);
             return;
         }
