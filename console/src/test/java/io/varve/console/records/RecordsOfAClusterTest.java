@@ -36,6 +36,8 @@ class RecordsOfAClusterTest {
                     PARTITIONS,
                     Map.of("local.retention.ms", "1", "max.message.bytes", "12000000"));
             first.produce(records("cold"));
+            // The console does not repeat a write that meets a change of leaders.
+            await().until(() -> hasPreferredLeaders(first));
             for (int partition = 0; partition < PARTITIONS; partition++) {
                 assertThat(
                                 caller.post(
@@ -74,6 +76,12 @@ class RecordsOfAClusterTest {
         } finally {
             brokers.forEach(ConsoleBroker::close);
         }
+    }
+
+    private static boolean hasPreferredLeaders(ConsoleBroker broker) throws Exception {
+        var topics = broker.admin().describeTopics(List.of("tiers")).allTopicNames().get();
+        return topics.get("tiers").partitions().stream()
+                .allMatch(each -> each.replicas().getFirst().equals(each.leader()));
     }
 
     private static List<ProducerRecord<String, String>> records(String value) {
