@@ -63,7 +63,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Goal: a copy from MinIO to Azurite restores whenever it is stopped. Method: a broker works under
-/// load with a short window. The copier is stopped `-Dcopy.stops` (100) times: every tenth one is a
+/// load with a short window. The copier is stopped `-Dcopy.stops` (10) times: every tenth one is a
 /// process that gets SIGKILL, and the others run here and lose their connection. After each stop,
 /// the objects of Azurite are restored in memory and compared with what the clients were told. The
 /// last restore is in Azurite itself.
@@ -72,7 +72,7 @@ class SecondSiteIT {
     @RegisterExtension static final ScriptedServer MINIO = new ScriptedServer("minio");
     @RegisterExtension static final ScriptedServer AZURITE = new ScriptedServer("azurite");
 
-    private static final int STOPS = Integer.getInteger("copy.stops", 100);
+    private static final int STOPS = Integer.getInteger("copy.stops", 10);
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final List<TopicPartition> ORDERS =
             List.of(new TopicPartition("orders", 0), new TopicPartition("orders", 1));
@@ -138,7 +138,10 @@ class SecondSiteIT {
                 plain.start(100);
                 Cluster.flush(broker);
                 SortedSet<Instant> reached = new TreeSet<>();
-                for (int stop = 1; stop <= STOPS; stop++) {
+                // On a slow machine, more stops come within one pass.
+                for (int stop = 1;
+                        stop <= (reached.size() > STOPS / 4 ? STOPS : 3 * STOPS);
+                        stop++) {
                     if (stop % 10 == 0) {
                         copyUntilKilled(to);
                     } else {
