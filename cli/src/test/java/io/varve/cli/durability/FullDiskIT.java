@@ -13,6 +13,8 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -112,7 +114,20 @@ class FullDiskIT {
                 assertThat(cluster.node(1).alive()).isTrue();
 
                 Files.delete(filler);
-                await("it leads again", () -> leaders(cluster).contains(1));
+                // By itself, leadership may take five minutes to go back.
+                try (Admin admin = Cluster.admin(cluster.kafka())) {
+                    await(
+                            "it leads again",
+                            () -> {
+                                var _ =
+                                        admin.electLeaders(
+                                                        ElectionType.PREFERRED,
+                                                        Set.copyOf(partitions))
+                                                .partitions()
+                                                .get();
+                                return leaders(cluster).contains(1);
+                            });
+                }
                 producer.sendAll(100);
                 producer.requireNoFailure();
                 ReadBack.of(cluster.kafka(), records, partitions).requireAll(producer);

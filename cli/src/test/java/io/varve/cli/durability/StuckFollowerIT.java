@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
@@ -35,7 +36,7 @@ class StuckFollowerIT {
 
     private interface Fault {
         /// @return ends the fault
-        AutoCloseable begin(BrokerNode follower) throws Exception;
+        AutoCloseable begin(BrokerNodes cluster) throws Exception;
     }
 
     @Test
@@ -58,19 +59,19 @@ class StuckFollowerIT {
         assumeThat(Strace.runs()).as("strace does not run here").isTrue();
         survive(
                 folder.resolve("data"),
-                follower ->
+                cluster ->
                         Strace.attach(
-                                follower.pid(),
+                                cluster.node(controllerOf(cluster) == 3 ? 2 : 3).pid(),
                                 folder.resolve("strace.txt"),
                                 "fdatasync,fsync:delay_enter=3600s"));
     }
 
-    private void survive(Path followersData, Fault fault) throws Exception {
+    private void survive(Path thirdData, Fault fault) throws Exception {
         SeededRecords records = SeededRecords.of(RECORD_BYTES, RECORD_BYTES + 1);
         try (BrokerNodes cluster = BrokerNodes.in(folder.resolve("cluster"), 3)) {
             List<BrokerNode> nodes = List.of(cluster.node(1), cluster.node(2), cluster.node(3));
             nodes.forEach(StuckFollowerIT::withSmallHeap);
-            BrokerNode follower = cluster.node(3).with("log.dirs", followersData.toString());
+            cluster.node(3).with("log.dirs", thirdData.toString());
             cluster.start();
             Cluster.create(cluster.kafka(), new NewTopic("orders", Map.of(0, List.of(1, 2, 3))));
             try (SeededProducer producer =
@@ -78,7 +79,7 @@ class StuckFollowerIT {
                 producer.sendAll(100);
                 awaitInSync(cluster, 3);
 
-                try (AutoCloseable _ = fault.begin(follower)) {
+                try (AutoCloseable _ = fault.begin(cluster)) {
                     producer.start(RECORDS_PER_SECOND);
                     awaitInSync(cluster, 2);
                     Awaitility.await("all brokers live")
@@ -114,13 +115,26 @@ class StuckFollowerIT {
                 .withEnvironment("VARVE_JVM_OPTS", "-Xmx400m");
     }
 
+    /// A leader whose disk hangs keeps leading, so the controller is no victim here.
+    private static int controllerOf(BrokerNodes cluster) throws Exception {
+        try (Admin admin = Cluster.admin(cluster.kafka())) {
+            return admin.describeMetadataQuorum().quorumInfo().get().leaderId();
+        }
+    }
+
+    /// Also waits until broker 1 leads the partition.
     private static void awaitInSync(BrokerNodes cluster, int replicas) {
         Awaitility.await(replicas + " replicas in sync")
                 .atMost(LIMIT)
                 .pollInterval(Duration.ofSeconds(1))
                 .until(() ->
                         Cluster.describe(cluster.node(1).kafka(), List.of("orders")).stream()
-                                .allMatch(topic ->
-                                        topic.partitions().getFirst().isr().size() == replicas));
+                                .map(topic -> topic.partitions().getFirst())
+                                .allMatch(partition ->
+                                        partition.isr().size() == replicas
+                                                && partition
+                                                        .replicas()
+                                                        .getFirst()
+                                                        .equals(partition.leader())));
     }
 }
