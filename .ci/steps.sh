@@ -62,7 +62,7 @@ install_servers() {
 # .ci/features, with what its tests need.
 features() { # argument...
   command -v aws >/dev/null || install_by_pip aws 'awscli==1.42.*'
-  TEST_SERVERS_REQUIRED="minio azurite" within 14400 .ci/features "$@"
+  CI_SEED=$seed TEST_SERVERS_REQUIRED="minio azurite" within 14400 .ci/features "$@"
 }
 
 # Debian's package is only unpacked: installing it would start a service.
