@@ -66,12 +66,12 @@ class FeatureRulesTest {
     void theGateFailsForADueTestThatFailsOrWouldTakeTooLong() throws Exception {
         assertThat(features(small, "run").passed()).isTrue();
         write("broken", "");
-        assertThat(features(small, "gate", "600").passed()).isTrue();
+        assertThat(features(small, "gate").passed()).isTrue();
         write(MOUNT, "two");
-        assertThat(features(small, "gate", "600").output()).contains("FAILED: test ! -e broken");
+        assertThat(features(small, "gate").output()).contains("FAILED: test ! -e broken");
 
         write(LINK, "two");
-        Outcome tooLong = features(small, "gate", "10");
+        Outcome tooLong = features(small, "list", "10");
 
         assertThat(tooLong.passed()).isFalse();
         assertThat(tooLong.output()).contains("run .ci/long changed");
