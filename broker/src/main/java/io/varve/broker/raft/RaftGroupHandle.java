@@ -174,6 +174,11 @@ public final class RaftGroupHandle implements RaftGroup {
     /// @return fails when it was refused or is not known to have come about: look again
     public CompletableFuture<Void> changeMembers(RaftMembers expected, RaftMembers next) {
         Opened group = group();
+        if (!couldElect(group.division(), expected, next)) {
+            return CompletableFuture.failedFuture(
+                    new IllegalStateException(
+                            "too few of the next voters are known to have a log: " + next));
+        }
         try {
             return group.server()
                     .setConfigurationAsync(
@@ -194,6 +199,23 @@ public final class RaftGroupHandle implements RaftGroup {
         } catch (IOException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /// Ratis counts no vote of a peer with an empty log. If the next voters need such a vote, a
+    /// lost leadership leaves the group without a leader for good. A newcomer gets the log first.
+    private static boolean couldElect(
+            RaftServer.Division division, RaftMembers now, RaftMembers next) {
+        Set<String> withLog =
+                division.getCommitInfos().stream()
+                        .filter(peer -> peer.getCommitIndex() >= 0)
+                        .map(peer -> peer.getServer().getId().toStringUtf8())
+                        .collect(Collectors.toSet());
+        long counted =
+                next.voters().stream()
+                        .filter(voter ->
+                                !now.has(voter.name()) || withLog.contains(voter.name().toString()))
+                        .count();
+        return 2 * counted > next.voters().size();
     }
 
     /// Lets this peer stand for election only while it has a vote. Ratis lets a voter that became

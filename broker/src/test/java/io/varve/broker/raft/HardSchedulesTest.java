@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Orders of messages that break Raft's rules unless [GroupInbox] and [ReceivedBytes] do their
-/// jobs. Each has a patch in `planted-bugs/` with which it fails.
+/// jobs. Four of them have a patch in `planted-bugs/` with which it fails.
 final class HardSchedulesTest {
     private static final String HELD_THREAD = "-held";
 
@@ -130,6 +130,34 @@ final class HardSchedulesTest {
         await("in sync")
                 .until(() -> group.isInSync() || cutOff.run().raft().divergence().isPresent());
         assertThat(cutOff.run().raft().divergence()).isEmpty();
+    }
+
+    @Test
+    void aVoterStaysWhileTheOthersWouldNeedTheVoteOfAnEmptyLog() throws Exception {
+        RealReplica empty = group.replica(3);
+        group.network =
+                message -> {
+                    if (message.touches(empty)) {
+                        message.fail();
+                    } else {
+                        message.deliver();
+                    }
+                };
+        group.start();
+        RealReplica leader = group.acknowledgingLeader();
+        RaftGroupHandle raft = leader.run().raft();
+        RaftMembers all = raft.members();
+        RaftMembers fewer = all.without(3 - leader.id);
+
+        assertThat(raft.changeMembers(all, fewer)).isCompletedExceptionally();
+        assertThat(raft.members()).isEqualTo(all);
+
+        group.network = RaftMessage::deliver;
+        await("the change")
+                .until(() ->
+                        raft.changeMembers(all, fewer)
+                                .handle((_, failure) -> failure == null)
+                                .join());
     }
 
     @Test
