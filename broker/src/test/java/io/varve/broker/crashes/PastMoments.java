@@ -131,7 +131,13 @@ final class PastMoments {
         // A whole millisecond may be the name of a tick that was not complete yet.
         Instant time = wanted.plusNanos(1);
         int position = ticks.floorEntry(time).getValue().position();
-        int left = Math.max(position, positionAt(later.bucket(), lostAt));
+        // A time after all that the bucket has would mean its newest state, so the next tick is in
+        // it.
+        var next = ticks.higherEntry(time);
+        int left =
+                Math.max(
+                        next == null ? position : next.getValue().position(),
+                        positionAt(later.bucket(), lostAt));
         // The next life has another key.
         Life opened =
                 left <= life.bucket().size()
