@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -365,9 +366,20 @@ final class ExploredLife {
     }
 
     /// A voter that hears nobody must ask for pre-votes, or the shard would have no leader when
-    /// only this one has the newest entry.
+    /// only this one has the newest entry. The leader says who votes: a former member may have an
+    /// old list.
     private void expectAllToStand() {
         Set<Integer> standing = ConcurrentHashMap.newKeySet();
+        AtomicReference<RaftMembers> members = new AtomicReference<>();
+        expect(
+                "there is a leader",
+                () -> {
+                    group.leader()
+                            .flatMap(RealReplica::running)
+                            .ifPresent(run -> members.set(run.raft().members()));
+                    return members.get() != null;
+                },
+                false);
         group.trace.add("all messages fail");
         group.network =
                 message -> {
@@ -381,12 +393,14 @@ final class ExploredLife {
                 () ->
                         group.replicas.stream()
                                 .allMatch(replica ->
-                                        standing.contains(replica.id) || !isVoter(replica)),
+                                        standing.contains(replica.id)
+                                                || !isVoter(replica, members.get())),
                 false);
     }
 
-    private static boolean isVoter(RealReplica replica) {
-        return replica.running().filter(run -> run.raft().members().votes(replica.id)).isPresent()
+    private static boolean isVoter(RealReplica replica, RaftMembers members) {
+        return members.votes(replica.id)
+                && replica.running().isPresent()
                 && replica.run().division().getInfo().getCurrentRole() != RaftPeerRole.LISTENER;
     }
 }
