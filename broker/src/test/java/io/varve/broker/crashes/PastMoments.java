@@ -114,6 +114,11 @@ final class PastMoments {
         Instant time =
                 begun.plusMillis(
                         random.nextLong(Duration.between(begun, ticks.lastKey()).toMillis() + 1));
+        // The bucket must have the next tick. After a long stall, that ends the time's window.
+        Instant next = ticks.higherKey(time);
+        if (next != null && next.isAfter(time.plus(window))) {
+            time = next;
+        }
         return at(
                 time,
                 time.plusMillis(
