@@ -44,7 +44,6 @@ public final class Attention {
         attention.topics();
         attention.links();
         attention.divergedReplicas();
-        attention.clockJumps();
         return attention.concerns.stream().sorted(Comparator.comparing(Concern::severity)).toList();
     }
 
@@ -298,12 +297,6 @@ public final class Attention {
                     Health.DIVERGED,
                     survey.divergedReplicas(),
                     Health.DIVERGED_REMEDY);
-        }
-    }
-
-    private void clockJumps() {
-        if (!survey.clockJumps().isEmpty()) {
-            warning(Subject.brokers, Health.CLOCK_JUMPED, survey.clockJumps(), Health.CLOCK_REMEDY);
         }
     }
 

@@ -306,7 +306,6 @@ class OverviewTest {
                         List.of(),
                         rehearsalFailedAt,
                         List.of(),
-                        id == 2 ? diverged : List.of(),
-                        null));
+                        id == 2 ? diverged : List.of()));
     }
 }

@@ -34,10 +34,8 @@ final class GroupsHandler {
     private static final short OPERATIONS_IN_DESCRIBE = 3;
 
     private final GroupCoordinator groups;
-    private final RemovedMembers removed;
 
-    GroupsHandler(GroupCoordinator groups, RemovedMembers removed) {
-        this.removed = removed;
+    GroupsHandler(GroupCoordinator groups) {
         this.groups = groups;
     }
 
@@ -59,15 +57,7 @@ final class GroupsHandler {
 
     CompletableFuture<HeartbeatResponse> heartbeat(
             RequestContext context, HeartbeatRequest request) {
-        return groups.heartbeat(context, request.data())
-                .thenApply(data ->
-                        new HeartbeatResponse(
-                                data.setErrorCode(
-                                        removed.answer(
-                                                context,
-                                                request.data().groupId(),
-                                                request.data().generationId(),
-                                                data.errorCode()))));
+        return groups.heartbeat(context, request.data()).thenApply(HeartbeatResponse::new);
     }
 
     CompletableFuture<LeaveGroupResponse> leave(RequestContext context, LeaveGroupRequest request) {
@@ -78,14 +68,7 @@ final class GroupsHandler {
     CompletableFuture<ConsumerGroupHeartbeatResponse> consumerHeartbeat(
             RequestContext context, ConsumerGroupHeartbeatRequest request) {
         return groups.consumerGroupHeartbeat(context, request.data())
-                .thenApply(data ->
-                        new ConsumerGroupHeartbeatResponse(
-                                data.setErrorCode(
-                                        removed.answer(
-                                                context,
-                                                request.data().groupId(),
-                                                request.data().memberEpoch(),
-                                                data.errorCode()))));
+                .thenApply(ConsumerGroupHeartbeatResponse::new);
     }
 
     CompletableFuture<ConsumerGroupDescribeResponse> describeConsumerGroups(

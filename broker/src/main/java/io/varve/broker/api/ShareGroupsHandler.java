@@ -36,12 +36,10 @@ final class ShareGroupsHandler {
     private static final int MEMBER_ID_MAX = 36;
 
     private final GroupCoordinator groups;
-    private final RemovedMembers removed;
     private final Partitions partitions;
 
-    ShareGroupsHandler(GroupCoordinator groups, RemovedMembers removed, Partitions partitions) {
+    ShareGroupsHandler(GroupCoordinator groups, Partitions partitions) {
         this.groups = groups;
-        this.removed = removed;
         this.partitions = partitions;
     }
 
@@ -53,14 +51,7 @@ final class ShareGroupsHandler {
             RequestContext context, ShareGroupHeartbeatRequest request) {
         return isMember(request.data().memberId())
                 ? groups.shareGroupHeartbeat(context, request.data())
-                        .thenApply(data ->
-                                new ShareGroupHeartbeatResponse(
-                                        data.setErrorCode(
-                                                removed.answer(
-                                                        context,
-                                                        request.data().groupId(),
-                                                        request.data().memberEpoch(),
-                                                        data.errorCode()))))
+                        .thenApply(ShareGroupHeartbeatResponse::new)
                 : CompletableFuture.failedFuture(
                         Errors.INVALID_REQUEST.exception("Invalid member id in the request."));
     }

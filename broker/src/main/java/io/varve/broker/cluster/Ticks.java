@@ -259,12 +259,7 @@ public final class Ticks {
         return taken.shipped()
                 .thenRun(() -> {
                     shipped = taken.tick();
-                    // Ticks may be shipped out of order, but a time in the future came from a wrong
-                    // clock.
-                    restorableUntilMs.updateAndGet(untilMs ->
-                            untilMs > parts.clock().millis()
-                                    ? taken.tick().timeMs()
-                                    : Math.max(untilMs, taken.tick().timeMs()));
+                    restorableUntilMs.accumulateAndGet(taken.tick().timeMs(), Math::max);
                 });
     }
 

@@ -31,7 +31,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -95,10 +94,7 @@ public record TopicRestoreJob(
                                         item.source().bytes(),
                                         replaces(item)))
                         .toList(),
-                Stream.concat(groups().keySet().stream(), laterGroups().keySet().stream())
-                        .distinct()
-                        .sorted()
-                        .toList(),
+                List.copyOf(groups().keySet()),
                 plan.recommendedOffsetGap(),
                 known,
                 RetentionForecast.of(
@@ -107,7 +103,7 @@ public record TopicRestoreJob(
                         plan.sources().stream().map(TopicSource::topic).toList(),
                         known ? Map.of() : defaults,
                         nowMs),
-                notes());
+                plan.notes());
     }
 
     /// The topics to write, each under a new id, in the order of the plan.
@@ -147,7 +143,6 @@ public record TopicRestoreJob(
                 copied,
                 topics,
                 groups(),
-                laterGroups(),
                 plan.sources().stream().flatMap(each -> each.findings().stream()).toList());
     }
 
@@ -158,8 +153,7 @@ public record TopicRestoreJob(
             throws IOException {
         List<TopicToRestore> topics = new ArrayList<>();
         for (RestoredTopic topic : written) {
-            Item item = plan.items().get(topics.size());
-            TopicSource from = item.source();
+            TopicSource from = plan.items().get(topics.size()).source();
             topics.add(
                     new TopicToRestore(
                             topic.name(),
@@ -177,8 +171,7 @@ public record TopicRestoreJob(
                                                     each.epochs()))
                                     .toList(),
                             RetentionGuards.of(source, from.settings(), from.topic()),
-                            Optional.of(topic.fromId()),
-                            item.readers().shareGroups()));
+                            Optional.of(topic.fromId())));
         }
         return new TopicsToRestore(
                 run, topics, replaced(), TopicRestoreView.JSON.writeValueAsString(outcome));
@@ -200,24 +193,11 @@ public record TopicRestoreJob(
         Map<String, Map<String, Map<Integer, Long>>> groups = new TreeMap<>();
         plan.items()
                 .forEach(item ->
-                        item.readers()
-                                .groups()
+                        item.groups()
                                 .forEach((group, offsets) ->
                                         groups.computeIfAbsent(group, _ -> new TreeMap<>())
                                                 .put(item.name(), offsets)));
         return groups;
-    }
-
-    private Map<String, List<String>> laterGroups() {
-        Map<String, List<String>> topics = new TreeMap<>();
-        plan.items()
-                .forEach(item ->
-                        item.readers()
-                                .laterGroups()
-                                .forEach(group ->
-                                        topics.computeIfAbsent(group, _ -> new ArrayList<>())
-                                                .add(item.name())));
-        return topics;
     }
 
     private @Nullable Cut cut() {
@@ -232,20 +212,5 @@ public record TopicRestoreJob(
 
     private static @Nullable String replaces(Item item) {
         return item.replaces().map(Uuid::toString).orElse(null);
-    }
-
-    private List<String> notes() {
-        List<String> shared =
-                plan.items().stream()
-                        .flatMap(item -> item.readers().shareGroups().keySet().stream())
-                        .distinct()
-                        .sorted()
-                        .toList();
-        return shared.isEmpty()
-                ? plan.notes()
-                : Stream.concat(
-                                plan.notes().stream(),
-                                Stream.of("share groups go on where they were: " + shared))
-                        .toList();
     }
 }

@@ -4,9 +4,7 @@ package io.varve.broker.coordinator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +29,6 @@ final class Elections {
     private final AtomicBoolean changed = new AtomicBoolean();
     private final AtomicBoolean comparing = new AtomicBoolean();
     private final Map<Integer, Integer> told = new HashMap<>(); // leader epoch by partition
-    private final Set<Integer> toReload = ConcurrentHashMap.newKeySet();
     private final IntSupplier revision;
     private int toldRevision;
     private volatile @Nullable Elected coordinator; // set while it is told
@@ -54,11 +51,6 @@ final class Elections {
     /// From now on the coordinator is told.
     void start(Elected told) {
         coordinator = told;
-        writer.whenLoaded(() -> {
-            if (!toReload.isEmpty()) {
-                compareSoon();
-            }
-        });
         compareSoon();
     }
 
@@ -75,29 +67,17 @@ final class Elections {
         }
     }
 
-    void reloadSoon(int partition) {
-        toReload.add(partition);
-        compareSoon();
-    }
-
     private void compare() {
         try {
             for (Elected elected = coordinator;
                     elected != null && changed.getAndSet(false);
                     elected = coordinator) {
                 int now = revision.getAsInt();
-                if (now != toldRevision) {
-                    toReload.addAll(told.keySet());
-                }
+                boolean reload = now != toldRevision;
                 toldRevision = now;
                 int count = log.partitionCount().orElse(0);
                 for (int partition = 0; partition < count && coordinator != null; partition++) {
-                    // Kafka's runtime would take the end of a load that is under way for that of
-                    // the next one.
-                    compare(
-                            elected,
-                            partition,
-                            writer.isLoaded(partition) && toReload.remove(partition));
+                    compare(elected, partition, reload);
                 }
             }
         } finally {
@@ -118,7 +98,6 @@ final class Elections {
             before = null;
         }
         if (before == null && writable.isPresent()) {
-            toReload.remove(partition);
             told.put(partition, writable.getAsInt());
             writer.elected(partition, writable.getAsInt());
             elected.onElection(partition, writable.getAsInt());

@@ -87,8 +87,7 @@ public record RestoreReview(
     public static RestoreReview of(TopicRestorePlan plan, TopicRestoreView.Preview preview) {
         List<GroupOffset> groups = new ArrayList<>();
         for (Item item : plan.items()) {
-            item.readers()
-                    .groups()
+            item.groups()
                     .forEach((group, offsets) ->
                             offsets.forEach((number, offset) ->
                                     groups.add(
@@ -157,8 +156,8 @@ public record RestoreReview(
                             (itself ? item.offsetsLeftOut() : item.present().offsets()) > 0,
                             fixed ? partitions(source) : "",
                             fixed && plan.request().withGroups()
-                                    ? item.readers().groups()
-                                    : item.readers().groups().keySet()));
+                                    ? item.groups()
+                                    : item.groups().keySet()));
         }
         return UUID.nameUUIDFromBytes(facts.toString().getBytes(UTF_8)).toString();
     }

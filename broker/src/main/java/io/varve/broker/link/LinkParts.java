@@ -22,8 +22,7 @@ public record LinkParts(
         ProgressCalls progress,
         LinkGroupCalls groups,
         PointMaker.TickSource ticks,
-        LongSupplier nanos,
-        boolean enforcesAcls) {
+        LongSupplier nanos) {
     LinkChanges links() {
         return new LinkChanges(controller);
     }

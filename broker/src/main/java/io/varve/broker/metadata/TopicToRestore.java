@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.metadata;
 
-import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -27,7 +26,6 @@ import org.apache.kafka.common.Uuid;
 /// @param replicationFactor -1: the broker's default
 /// @param partitions how each one opens, by number
 /// @param from the topic that it is restored from, as `fromTopicId`; older versions name none
-/// @param shareStarts where share groups begin, by group and partition
 public record TopicToRestore(
         String name,
         Uuid id,
@@ -36,11 +34,8 @@ public record TopicToRestore(
         Map<String, String> configs,
         List<RestoredRow> partitions,
         Optional<RetentionGuard> guard,
-        Optional<Uuid> from,
-        Map<String, Map<Integer, Long>> shareStarts) {
+        Optional<Uuid> from) {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final TypeReference<Map<String, Map<Integer, Long>>> SHARE_STARTS =
-            new TypeReference<>() {};
 
     public TopicToRestore {
         configs = java.util.Collections.unmodifiableMap(new TreeMap<>(configs));
@@ -59,16 +54,7 @@ public record TopicToRestore(
             Map<String, String> configs,
             List<RestoredRow> partitions,
             Optional<RetentionGuard> guard) {
-        this(
-                name,
-                id,
-                generation,
-                replicationFactor,
-                configs,
-                partitions,
-                guard,
-                Optional.empty(),
-                Map.of());
+        this(name, id, generation, replicationFactor, configs, partitions, guard, Optional.empty());
     }
 
     NewTopic asNewTopic() {
@@ -92,9 +78,6 @@ public record TopicToRestore(
         partitions.forEach(row -> rows.add(row.toLine()));
         guard.ifPresent(known -> node.put("retentionGuard", known.toLine()));
         from.ifPresent(known -> node.put("fromTopicId", known.toString()));
-        if (!shareStarts.isEmpty()) {
-            node.set("shareStarts", JSON.valueToTree(shareStarts));
-        }
         return node;
     }
 
@@ -130,9 +113,6 @@ public record TopicToRestore(
                 partitions,
                 Optional.ofNullable(node.path("retentionGuard").textValue())
                         .map(RetentionGuard::fromLine),
-                Optional.ofNullable(node.path("fromTopicId").textValue()).map(Uuid::fromString),
-                node.has("shareStarts")
-                        ? JSON.convertValue(node.get("shareStarts"), SHARE_STARTS)
-                        : Map.of());
+                Optional.ofNullable(node.path("fromTopicId").textValue()).map(Uuid::fromString));
     }
 }

@@ -30,7 +30,6 @@ public final class Broker implements AutoCloseable {
             List.of(
                     ControllerService::new,
                     BucketService::new,
-                    ClockService::new,
                     CredentialsService::new,
                     ClientService::new,
                     StatusService::new,

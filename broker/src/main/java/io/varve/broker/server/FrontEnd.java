@@ -226,7 +226,6 @@ final class FrontEnd {
                 control.archiveWaits,
                 producerIds,
                 coordinators.groups().service(),
-                coordinators.groups(),
                 coordinators.transactions(),
                 coordinators.shares(),
                 ClientQuotas.timed(basics.background),

@@ -58,8 +58,7 @@ final class LinkService implements Service {
                         control.linkProgress,
                         groups,
                         () -> control.ticks.takeNow(TICK_LIMIT),
-                        System::nanoTime,
-                        broker.front().authorizer.isPresent());
+                        System::nanoTime);
         jobs = new LinkJobs(parts);
         if (basics.surroundings.isCopy()) {
             jobs.close();

@@ -126,8 +126,7 @@ final class ReportService implements Service {
                         .toList(),
                 rehearsalFailedAt(image),
                 parts.control().linkTroubles,
-                storage.diverged.problems(),
-                basics.clock.recentJump().orElse(null));
+                storage.diverged.problems());
     }
 
     /// An older version has left only the row of the schedule.

@@ -8,7 +8,6 @@ import io.varve.objectstore.ObjectStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -20,26 +19,17 @@ import java.util.function.UnaryOperator;
 /// @param program starts scheduled rehearsals; empty where the broker is embedded
 /// @param console makes the pages and the API over the operations; they live in modules above
 /// @param isCopy whether the bucket is a rehearsal's copy of another cluster's
-/// @param clock the machine's
 record Surroundings(
         UnaryOperator<ObjectStore> bucket,
         Disks disks,
         Loggers loggers,
         Optional<OwnProgram> program,
         Function<BrokerAccess, Service> console,
-        boolean isCopy,
-        InstantSource clock) {
+        boolean isCopy) {
     static final Function<BrokerAccess, Service> NO_CONSOLE = _ -> new Service() {};
 
     Surroundings(UnaryOperator<ObjectStore> bucket, Disks disks) {
-        this(
-                bucket,
-                disks,
-                Loggers.none(),
-                Optional.empty(),
-                NO_CONSOLE,
-                false,
-                InstantSource.system());
+        this(bucket, disks, Loggers.none(), Optional.empty(), NO_CONSOLE, false);
     }
 
     /// The disk that holds a directory.
@@ -53,13 +43,7 @@ record Surroundings(
 
     static Surroundings ofCopy(ObjectStore copy) {
         return new Surroundings(
-                _ -> copy,
-                real().disks(),
-                Loggers.none(),
-                Optional.empty(),
-                NO_CONSOLE,
-                true,
-                InstantSource.system());
+                _ -> copy, real().disks(), Loggers.none(), Optional.empty(), NO_CONSOLE, true);
     }
 
     static Surroundings real(
@@ -72,7 +56,6 @@ record Surroundings(
                 loggers,
                 program,
                 console,
-                false,
-                InstantSource.system());
+                false);
     }
 }

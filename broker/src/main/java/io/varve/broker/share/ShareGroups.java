@@ -63,7 +63,6 @@ public final class ShareGroups implements AutoCloseable {
         parts = new ShareParts(persister, ends, configs);
         partitions =
                 new SharePartitions(
-                        ports.metadata(),
                         configs,
                         new ShareGroupConfig(config.coordinators()),
                         persister,

@@ -2,7 +2,6 @@
 package io.varve.broker.api;
 
 import com.yammer.metrics.core.MetricsRegistry;
-import io.varve.broker.coordinator.GroupResets;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,7 +14,6 @@ import java.util.concurrent.Executors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -39,7 +37,7 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 
 /// Kafka's group coordinator over a log in memory that commits at once.
-final class MemoryGroups implements GroupResets, AutoCloseable {
+final class MemoryGroups implements AutoCloseable {
     static final int PARTITIONS = 2;
 
     private final MemoryCoordinatorLog log = new MemoryCoordinatorLog();
@@ -79,16 +77,6 @@ final class MemoryGroups implements GroupResets, AutoCloseable {
         for (int i = 0; i < PARTITIONS; i++) {
             service.onElection(i, 0);
         }
-    }
-
-    @Override
-    public CompletableFuture<Void> reset(OffsetCommitRequestData commit) {
-        return CompletableFuture.failedFuture(Errors.UNKNOWN_MEMBER_ID.exception());
-    }
-
-    @Override
-    public boolean isRecent(String group) {
-        return false;
     }
 
     @Override

@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
 /// `varve group seek`
 @Command(
         name = "seek",
-        description = "Sets where a group goes on reading. Its members join again and go on there.",
+        description = "Sets where a group goes on reading. Stop its members first.",
         modelTransformer = OptionalBucket.class,
         footer = {
             "",
@@ -161,16 +161,7 @@ final class GroupSeek implements Callable<Integer> {
                         : to != null ? "to " + to : "with a shift of " + shift;
         boolean granted =
                 confirmation.granted(
-                        output,
-                        "set "
-                                + rows.size()
-                                + " offsets of group "
-                                + name
-                                + " "
-                                + where
-                                + (plan.active()
-                                        ? "; its members are removed, and join again"
-                                        : ""));
+                        output, "set " + rows.size() + " offsets of group " + name + " " + where);
         if (granted) {
             seeks.apply(plan);
         }

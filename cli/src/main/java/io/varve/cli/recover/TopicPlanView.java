@@ -65,8 +65,7 @@ record TopicPlanView(
         List<GroupOffset> groups = new ArrayList<>();
         plan.items()
                 .forEach(item ->
-                        item.readers()
-                                .groups()
+                        item.groups()
                                 .forEach((group, offsets) ->
                                         offsets.forEach((number, offset) ->
                                                 groups.add(

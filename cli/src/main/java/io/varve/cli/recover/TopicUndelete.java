@@ -53,7 +53,9 @@ public final class TopicUndelete implements Callable<Integer> {
 
     @Mixin private final Confirmation confirmation = new Confirmation();
 
-    @Option(names = "--force", hidden = true)
+    @Option(
+            names = "--force",
+            description = "with --with-groups: go on although groups have members")
     private boolean force;
 
     @Option(

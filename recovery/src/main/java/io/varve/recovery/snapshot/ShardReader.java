@@ -75,7 +75,6 @@ final class ShardReader {
 
     private final List<StoredTick> ticks = new ArrayList<>();
     private OptionalLong tickEnd = OptionalLong.empty();
-    private boolean earlier;
     private @Nullable AfterTick afterTick;
     private @Nullable ShardHistory replaced;
     private JournalOpener opener;
@@ -144,7 +143,6 @@ final class ShardReader {
                             survey.journals(),
                             new ThinnedJournals(store, survey.shard(), List.of()));
         }
-        earlier = true;
         tickEnd = OptionalLong.of(endIndex);
         return readFrom(checkpointMax);
     }
@@ -447,11 +445,7 @@ final class ShardReader {
             seen(index);
             return;
         }
-        // Journals after an earlier tick are not listed, so a stray across it shows no successor.
-        boolean atTick = earlier && walk.endIndex() == tickEnd.orElseThrow();
-        if (!broken
-                && (strays.isStray(facts, walk.endIndex())
-                        || (atTick && facts.firstIndex() < walk.endIndex()))) {
+        if (!broken && strays.isStray(facts, walk.endIndex())) {
             seen(index);
             return;
         }

@@ -8,7 +8,6 @@ import io.varve.manifest.hold.MarkerStore;
 import io.varve.manifest.hold.RestorePoint;
 import io.varve.manifest.key.ObjectName;
 import io.varve.manifest.metadata.RestoreWindow;
-import io.varve.manifest.metadata.Tick;
 import io.varve.manifest.whole.WholeObjects;
 import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
@@ -33,9 +32,6 @@ public final class TickFinder {
     private final ObjectStore store;
     private final Map<Integer, TickLog> logs = new HashMap<>();
 
-    /// The ticks that times have led to. A checkpoint may give the same tick at another place.
-    private final Map<Moment.Exact, Tick> found = new HashMap<>();
-
     public TickFinder(ObjectStore store) {
         this.store = store;
     }
@@ -44,19 +40,9 @@ public final class TickFinder {
     public Moment.Exact find(Moment.Past moment) throws ObjectStoreException, RecoveryException {
         return switch (moment) {
             case Moment.Exact exact -> exact;
-            case Moment.End end -> lastOf(end.generation());
             case Moment.At(Instant time) -> at(time);
             case Moment.Point(String name) -> point(name);
         };
-    }
-
-    /// The tick at a place, if its generation has no later one.
-    Optional<Tick> ifLast(Moment.Exact place) throws ObjectStoreException, RecoveryException {
-        return log(Lineage.read(store), place.generation())
-                .newest()
-                .flatMap(TickLog.Stretch::last)
-                .filter(last -> last.tick().equals(found.get(place)))
-                .map(TickLog.Found::tick);
     }
 
     /// The last tick of a generation that has ended.
@@ -107,10 +93,9 @@ public final class TickFinder {
                     ", restore.window.ms=" + times.window().toMillis());
         }
         for (int generation : lived.reversed()) {
-            TickLog.Found meant = log(lineage, generation).meantBy(time).orElse(null);
-            if (meant != null) {
-                found.put(meant.place(), meant.tick());
-                return meant.place();
+            Optional<TickLog.Found> found = log(lineage, generation).meantBy(time);
+            if (found.isPresent()) {
+                return found.get().place();
             }
             if (ClusterFiles.cut(store, generation)
                             .filter(cut -> cut.createdAtMs() <= time.toEpochMilli())
@@ -188,10 +173,7 @@ public final class TickFinder {
                 return Optional.of(
                         new RestorableTimes(
                                 Instant.ofEpochMilli(fromMs),
-                                Instant.ofEpochMilli(
-                                        Math.min(
-                                                newest.tick().timeMs(),
-                                                newest.completeAt().toEpochMilli())),
+                                Instant.ofEpochMilli(newest.tick().timeMs()),
                                 now,
                                 window,
                                 Instant.ofEpochMilli(ranUntilMs),
