@@ -34,7 +34,7 @@
       <div class="card">@template.parts.empty(title = "No preview yet", content = @`It shows the new offset of each partition, and what the group would skip or read again.`)</div>
     @else
       <div class="stack">
-        @if(plan.active())<p class="note warn" role="status"><strong>The group has members.</strong> Stop them, then preview again.</p>@endif
+        @if(plan.active())<p class="note warn" role="status"><strong>The group has members.</strong> They are removed, join again, and go on at the new offsets. Members of a share group must be stopped first.</p>@endif
         @if(!plan.notes().isEmpty())
           <div class="note warn name">
             @for(String note : plan.notes().subList(0, Math.min(10, plan.notes().size())))<div>${Show.sentence(note)}</div>@endfor
@@ -50,7 +50,7 @@
         <section class="card">
           <header>
             <h2>Preview @if(moves.size() < plan.partitions().size()) <small>of the ${moves.size()} longest moves</small>@endif</h2>
-            <button type="button" class="primary" data-open="apply" disabled="${plan.active()}">Set offsets</button>
+            <button type="button" class="primary" data-open="apply">Set offsets</button>
           </header>
           <table>
             <thead><tr><th>Topic</th><th class="num">Partition</th><th class="num">Now</th><th class="num">New offset</th><th class="num">Lag then</th><th>The group</th></tr></thead>

@@ -32,7 +32,7 @@
 @endif
 @for(String warning : plan.warnings())<p class="note warn name">${Show.sentence(warning)}</p>@endfor
 @if(!plan.groupsWithMembers().isEmpty())
-  <p class="note warn name"><strong>Groups with members get no offsets: @template.recovery.names(plan.groupsWithMembers()).</strong> Members that lose their position go by <code>auto.offset.reset</code>. Stop them and plan again to avoid that.</p>
+  <p class="note name"><strong>The members of these groups join again: @template.recovery.names(plan.groupsWithMembers()).</strong> They go on at the offsets that their groups get.</p>
 @endif
 @template.recovery.retention(RetentionView.ofTopics(review.defaultsKnown(), review.retention()))
 <section class="card" aria-label="Topics">
@@ -61,7 +61,7 @@
   <ul class="limits name">
     @if(replaces)
       <li>The present topic is deleted in the same step. It keeps the records that it has, and can be undeleted under another name.</li>
-      <li><strong>Stop transactional producers first.</strong> A transaction that is open during the step loses what it wrote to a replaced topic, and can still commit the rest.</li>
+      <li>A transaction that is open on a replaced topic is aborted as a whole, and its producer is fenced.</li>
     @endif
     @if(replaces && review.recommendedOffsetGap() > page.request().offsetGap())
       <li><strong>New records will take offsets that clients may have read.</strong> Kafka's consumers notice that. For readers that store offsets elsewhere, set the offset gap to ${Show.count(review.recommendedOffsetGap())}.</li>

@@ -11,7 +11,7 @@
     @if(restore.groups().isEmpty())
       The topics are open, and no group waits for offsets.
     @else
-      The topics are open. Continuing sets the offsets of @template.recovery.names(restore.groups()), also of groups that have read on since. Stop their members first.
+      The topics are open. Continuing sets the offsets of @template.recovery.names(restore.groups()), also of groups that have read on since. Their members join again.
     @endif
   </div>
   <button class="small primary">Continue</button>

@@ -46,6 +46,9 @@ record RetentionRule(Policy policy, long nowMs, boolean timeStands) {
             throws ObjectStoreException {
         long logStart = manifest.logStart();
         long bytes = manifest.bytes() + unarchivedBytes;
+        for (SegmentEntry entry : manifest.entries()) {
+            bytes -= entry.bytes() - entry.retainedBytes();
+        }
         for (PageRef page : manifest.pages()) {
             if (page.segments() == 0) {
                 continue; // gaps go with what is behind them
@@ -69,14 +72,14 @@ record RetentionRule(Policy policy, long nowMs, boolean timeStands) {
         long logStart = from;
         long bytes = bytesLeft;
         for (SegmentEntry entry : run.entries()) {
-            if (!isTooMuch(entry.bytes(), bytes)) {
+            if (!isTooMuch(entry.retainedBytes(), bytes)) {
                 long agedFromMs = ages.fromMs(entry);
                 if (!isOld(agedFromMs)) {
                     return new Outcome(
-                            logStart, Optional.of(new Oldest(agedFromMs, entry.bytes())));
+                            logStart, Optional.of(new Oldest(agedFromMs, entry.retainedBytes())));
                 }
             }
-            bytes -= entry.bytes();
+            bytes -= entry.retainedBytes();
             logStart = entry.endOffset();
         }
         return new Outcome(logStart, Optional.empty());

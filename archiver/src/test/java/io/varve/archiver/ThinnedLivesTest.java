@@ -67,6 +67,7 @@ class ThinnedLivesTest {
     void everyTickReadsAsItWasWrittenInLivesThatOnceFailed() throws Exception {
         lives(6, 1);
         lives(40, 1);
+        lives(405_869_076, 1);
         lives(2_321_426_619L, 1);
 
         assertThat(thinnedParts).as("sections that came from segments or copies").isPositive();

@@ -272,6 +272,29 @@ class ExportTest {
     }
 
     @Test
+    void everyLegalNameGivesFilesThatReadersTake() throws Exception {
+        List<String> topics = List.of("_private", ".dot", "n".repeat(249));
+        for (String topic : topics) {
+            source.done("topic create " + topic + " --partitions 1");
+            try (var producer = source.producer(Map.of("compression.type", "zstd"))) {
+                TopicClients.send(producer, topic, "a", "b");
+            }
+        }
+        source.done("archive flush");
+        String options =
+                "--topic " + String.join(" ", topics) + " --parquet " + folder.resolve("names");
+
+        export(0, options);
+        export(0, options);
+
+        try (Sql sql = new Sql(folder)) {
+            assertThat(sql.rows("SELECT topic FROM 'names/[!_.]*.parquet' WHERE \"offset\" = 1"))
+                    .extracting(row -> row.get("topic"))
+                    .containsExactlyInAnyOrderElementsOf(topics);
+        }
+    }
+
+    @Test
     void onlyCommittedRecordsArriveAndGroupsGoOnWhereTheyWere() throws Exception {
         source.done("topic create paid --partitions 1");
         source.write("paid", "gone", "a");

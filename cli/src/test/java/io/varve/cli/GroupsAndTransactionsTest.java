@@ -97,8 +97,8 @@ final class GroupsAndTransactionsTest {
                     .containsPattern("orders +1 +0 +3 +3 +2h\\d+m +6d21h\n")
                     .contains("Classic group, Stable")
                     .containsPattern("till +127.0.0.1 +orders:0-1");
-            assertThat(run("group seek billing --to earliest --yes").err())
-                    .contains("it has members; stop them first");
+            assertThat(run("group seek billing --to earliest").err())
+                    .contains("its members are removed");
             json("group-describe", "group describe billing");
         }
         assertThat(done("group lag").out()).containsPattern("billing +2 +3 +2h");

@@ -6,7 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -82,6 +86,65 @@ class LinkCreateTest {
                 .isEqualTo("following");
         assertThat(here.refused("link delete prod"))
                 .contains("not confirmed", "make them writable", "orders");
+    }
+
+    @Test
+    void aBackupKeepsAsMuchAsItsSourceOrSaysSo() throws Exception {
+        for (String topic : List.of("ever", "ever-too")) {
+            source.done("topic create " + topic + " --partitions 1 --config retention.ms=-1");
+        }
+        source.done("topic create month --partitions 1");
+        String from = " --from " + source.broker().kafka();
+
+        Run less =
+                here.done(
+                        "link create less --topic ever --set retention.ms=31536000000 --acls"
+                                + from);
+        Run more = here.done("link create more --topic ever-too,month --keep-at-least 365d" + from);
+
+        assertThat(less.out()).contains("problem keeps-less", "topic=ever,", "NOT enforced");
+        assertThat(more.out()).doesNotContain("problem");
+        await().untilAsserted(() ->
+                assertThat(here.run("cluster health").out())
+                        .contains("link=less, problem=keeps-less"));
+        assertThat(
+                        here.json("topic-describe", "topic describe ever-too")
+                                .at("/configs/retention.ms")
+                                .asText())
+                .isEqualTo("-1");
+        assertThat(
+                        here.json("topic-describe", "topic describe month")
+                                .at("/configs/retention.ms")
+                                .asText())
+                .isEqualTo("31536000000");
+        assertThat(here.done("link promote less --force").out())
+                .contains("warning: records are deleted here", "warning: the ACLs");
+    }
+
+    @Test
+    void groupsOfAListFollowAlsoWhenAnOffsetIsRemovedAndSkippedTopicsAreNamed() throws Exception {
+        for (String topic : List.of("shop", "shop-2", "__heartbeat.shop")) {
+            source.done("topic create " + topic + " --partitions 1");
+        }
+        source.commit("a", "shop", 0);
+        source.commit("a", "shop-2", 0);
+        source.commit("b", "shop", 0);
+
+        Run created =
+                here.done(
+                        "link create shop --topic .*shop.* --group a,b --from "
+                                + source.broker().kafka());
+
+        assertThat(created.out()).contains("two underscores: topic=__heartbeat.shop");
+        await().until(() -> here.offsets("a").size() == 2 && here.offsets("b").size() == 1);
+        source.done("group delete b --yes");
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", source.broker().kafka()))) {
+            admin.deleteConsumerGroupOffsets("a", Set.of(new TopicPartition("shop", 0)))
+                    .all()
+                    .get();
+        }
+        await().untilAsserted(() -> assertThat(here.offsets("a")).containsOnlyKeys("shop-2"));
+        assertThat(here.offsets("b")).containsOnlyKeys("shop");
     }
 
     @Test

@@ -126,7 +126,7 @@ record TopicClients(OneBroker broker, Path bucket) {
                 .until(() -> {
                     consumer.poll(Duration.ofMillis(20))
                             .forEach(record -> records.add(record.value() + "@" + record.offset()));
-                    return consumer.position(partition) == end;
+                    return consumer.position(partition) >= end;
                 });
         return records;
     }

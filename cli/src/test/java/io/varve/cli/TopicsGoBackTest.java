@@ -132,7 +132,7 @@ class TopicsGoBackTest {
     }
 
     @Test
-    void aGroupWithMembersIsRefusedAndARepeatedCommandFinishesWhatIsLeft() throws Exception {
+    void groupsGetTheirOffsetsWhetherTheyHaveMembersOrNot() throws Exception {
         create("gone-1", "gone-2", "other");
         at.write("gone-1", "a", "b");
         at.commit("idle", "gone-1", 1);
@@ -148,19 +148,37 @@ class TopicsGoBackTest {
             at.done("topic delete gone-2 --yes");
             await().until(() -> at.offsets("busy").isEmpty());
 
-            assertThat(at.refused(undelete)).contains("groups have members", "[busy]");
-            assertThat(at.keys("topics/gone-1-back/")).isEmpty();
-            Run forced = at.run(undelete + " --force");
-
-            assertThat(forced.exitCode()).as(forced.err()).isEqualTo(1);
-            assertThat(forced.out()).contains("group busy: has members", "group idle: offsets set");
+            assertThat(at.json("topic-undelete", undelete).at("/topics")).hasSize(2);
         }
-        assertThat(at.json("topic-undelete", undelete).at("/topics")).hasSize(2);
 
         assertThat(at.read("gone-1-back")).containsExactly("a@0", "b@1");
         assertThat(at.offsets("idle")).isEqualTo(Map.of("gone-1-back", 1L));
         assertThat(at.offsets("busy")).isEqualTo(Map.of("gone-1-back", 2L));
         assertThat(at.refused(undelete)).contains("already exists");
+    }
+
+    @Test
+    void aSeekForwardIsAnEventAlsoInAGroupWithoutMembers() throws Exception {
+        create("sought");
+        at.write("sought", "a", "b", "c");
+        at.done("consume sought -g reader --from earliest -n 1");
+        at.commit("manual", "sought", 1);
+
+        at.done("group seek reader --to latest --yes");
+        at.done("group seek manual --to latest --yes");
+        at.done("archive flush");
+
+        Run list =
+                Run.of(
+                        "recover",
+                        "list",
+                        "--topic",
+                        "sought",
+                        "--bucket",
+                        at.bucket().toUri().toString());
+        assertThat(list.out())
+                .containsPattern("group-reset .*reader.*1 -> 3")
+                .containsPattern("group-reset .*manual.*1 -> 3");
     }
 
     @Test

@@ -44,6 +44,7 @@ public final class Attention {
         attention.topics();
         attention.links();
         attention.divergedReplicas();
+        attention.clockJumps();
         return attention.concerns.stream().sorted(Comparator.comparing(Concern::severity)).toList();
     }
 
@@ -297,6 +298,12 @@ public final class Attention {
                     Health.DIVERGED,
                     survey.divergedReplicas(),
                     Health.DIVERGED_REMEDY);
+        }
+    }
+
+    private void clockJumps() {
+        if (!survey.clockJumps().isEmpty()) {
+            warning(Subject.brokers, Health.CLOCK_JUMPED, survey.clockJumps(), Health.CLOCK_REMEDY);
         }
     }
 

@@ -41,6 +41,9 @@ public record Health(
     static final String DIVERGED_REMEDY =
             "acknowledged records may be lost, see \"A replica differs from its leader\" in docs/operations.md";
 
+    public static final String CLOCK_JUMPED = "a machine's clock jumped";
+    public static final String CLOCK_REMEDY = "check the time service of that machine";
+
     /// So long a bucket may fail before it is bad news: a store's own troubles are shorter.
     private static final long LAG_MS_MAX = 60_000;
 

@@ -131,6 +131,14 @@ public record Survey(ClusterState state, SortedMap<Integer, BrokerReport> report
                 .toList();
     }
 
+    /// One line for each broker whose machine's clock has jumped lately.
+    public List<String> clockJumps() {
+        return details().entrySet().stream()
+                .filter(broker -> broker.getValue().clockJump() != null)
+                .map(broker -> "broker=" + broker.getKey() + ", " + broker.getValue().clockJump())
+                .toList();
+    }
+
     /// Each shard as its leader has it.
     public List<ShardStatus> archives() {
         return reports.values().stream()
@@ -166,6 +174,15 @@ public record Survey(ClusterState state, SortedMap<Integer, BrokerReport> report
                                                 + line
                                                 + "; "
                                                 + Health.DIVERGED_REMEDY)
+                                .toList())
+                .with(
+                        clockJumps().stream()
+                                .map(line ->
+                                        Health.CLOCK_JUMPED
+                                                + ": "
+                                                + line
+                                                + "; "
+                                                + Health.CLOCK_REMEDY)
                                 .toList())
                 .with(
                         mountProblems().stream()

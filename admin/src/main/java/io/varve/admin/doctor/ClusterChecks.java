@@ -2,6 +2,7 @@
 package io.varve.admin.doctor;
 
 import io.varve.admin.cluster.Concern;
+import io.varve.admin.cluster.Health;
 import io.varve.admin.cluster.Names;
 import io.varve.admin.cluster.Overview;
 import io.varve.admin.cluster.Safety;
@@ -125,6 +126,12 @@ public final class ClusterChecks {
         if (survey.details().isEmpty()) {
             return Area.cluster.skipped(
                     "clocks", "brokers of this version do not tell their time", "upgrade them");
+        }
+        if (!survey.clockJumps().isEmpty()) {
+            return Area.cluster.warning(
+                    "clocks",
+                    Health.CLOCK_JUMPED + ": " + String.join("; ", survey.clockJumps()),
+                    Health.CLOCK_REMEDY);
         }
         return off.isEmpty()
                 ? Area.cluster.ok(

@@ -28,6 +28,8 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.jspecify.annotations.Nullable;
 
 /// Sets where a group goes on reading: first a plan, then exactly that plan. Owner: one command or
@@ -114,9 +116,11 @@ public final class GroupSeeks {
     public void apply(SeekPlan plan) throws CommandFailure {
         String what = "cannot set the offsets of group " + plan.group();
         Optional<Membership> members = new GroupMembers(cluster, admin).of(plan.group());
-        if (members.filter(Membership::active).isPresent()) {
+        boolean active = members.filter(Membership::active).isPresent();
+        if (active && members.get().sharesRecords()) {
             throw new CommandFailure(
-                    CommandFailure.Kind.CONFLICT, what + ": it has members; stop them first");
+                    CommandFailure.Kind.CONFLICT,
+                    what + ": the share group has members; stop them first");
         }
         Map<TopicPartition, Long> wanted = new HashMap<>();
         plan.partitions().forEach(move -> wanted.put(move.place(), move.offset()));
@@ -136,6 +140,14 @@ public final class GroupSeeks {
         }
         requireUnchanged(
                 plan, present(topics, wanted::containsKey), current(plan.group(), members));
+        if (active) {
+            reset(what, plan.group(), wanted);
+            return;
+        }
+        boolean unmarked =
+                plan.skipped() > 0
+                        && members.filter(group -> group.protocol().isEmpty()).isPresent();
+        String metadata = unmarked ? PastOffsets.SEEK_METADATA : "";
         cluster.ask(
                 what,
                 members.filter(Membership::sharesRecords).isPresent()
@@ -148,10 +160,32 @@ public final class GroupSeeks {
                                                                 Map.Entry::getKey,
                                                                 each ->
                                                                         new OffsetAndMetadata(
-                                                                                each.getValue()))))
+                                                                                each.getValue(),
+                                                                                metadata))))
                                 .all());
     }
 
+    private void reset(String what, String group, Map<TopicPartition, Long> wanted)
+            throws CommandFailure {
+        try {
+            cluster.ask(what, ResetCommits.send(admin, group, wanted, List.of()));
+        } catch (CommandFailure e) {
+            if (e.getCause() instanceof ClusterAuthorizationException) {
+                throw new CommandFailure(
+                        CommandFailure.Kind.DENIED,
+                        what
+                                + ": it has members, and removing them takes Alter on the cluster; stop them first");
+            } else if (e.getCause() instanceof UnknownMemberIdException) {
+                throw new CommandFailure(
+                        CommandFailure.Kind.CONFLICT,
+                        what
+                                + ": it has members, and its coordinator cannot remove them; stop them first");
+            }
+            throw e;
+        }
+    }
+
+    /// Members that were running when the plan was made may have committed since.
     private static void requireUnchanged(
             SeekPlan plan, Map<TopicPartition, Present> present, Map<TopicPartition, Long> current)
             throws CommandFailure {
@@ -166,7 +200,8 @@ public final class GroupSeeks {
                 throw new CommandFailure(
                         CommandFailure.Kind.CONFLICT,
                         outOfRange(move.place(), move.offset(), now) + AGAIN);
-            } else if (!Objects.equals(offset, move.fromOffset())
+            } else if (!plan.active()
+                    && !Objects.equals(offset, move.fromOffset())
                     && !Objects.equals(offset, move.offset())) {
                 throw new CommandFailure(
                         CommandFailure.Kind.CONFLICT,

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
@@ -48,20 +49,30 @@ record PastPositions(Map<TopicPartition, Long> offsets, List<String> notes) {
                                 + then.topic()
                                 + " was deleted and created again since: left out; if it was restored with its offsets, give --recreated");
             } else {
-                long offset =
-                        Math.clamp(
-                                then.offset(),
-                                now.startOffset(),
-                                Math.max(now.startOffset(), now.endOffset()));
-                offsets.put(partition, offset);
-                if (offset != then.offset()) {
+                long wanted = Objects.requireNonNullElse(then.restoredEnd(), then.offset());
+                if (wanted != then.offset()) {
                     notes.add(
-                            "offset "
+                            "a restore has given offset "
                                     + then.offset()
                                     + " of "
                                     + partition
+                                    + " to another record since: lowered to the restored end, "
+                                    + wanted);
+                }
+                long offset =
+                        Math.clamp(
+                                wanted,
+                                now.startOffset(),
+                                Math.max(now.startOffset(), now.endOffset()));
+                offsets.put(partition, offset);
+                if (offset != wanted) {
+                    notes.add(
+                            "offset "
+                                    + wanted
+                                    + " of "
+                                    + partition
                                     + " is out of range now: set to the "
-                                    + (offset > then.offset() ? "start, " : "end, ")
+                                    + (offset > wanted ? "start, " : "end, ")
                                     + offset);
                 }
             }

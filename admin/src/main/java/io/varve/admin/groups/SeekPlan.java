@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The offsets that a seek sets. [GroupSeeks#apply] sets exactly these, or none.
 ///
-/// @param active whether the group has members, which must stop first
+/// @param active whether the group has members, which will join again. Those of a share group must
+///   stop first
 /// @param notes what differs from the wish, a sentence each
 public record SeekPlan(String group, List<Move> partitions, boolean active, List<String> notes) {
     /// @param fromOffset null where the group has no offset

@@ -14,7 +14,7 @@ import io.varve.recovery.restore.RecoveryRun;
 import io.varve.recovery.restore.RestoredSettings;
 import io.varve.recovery.snapshot.BucketSurvey;
 import io.varve.recovery.snapshot.Moment;
-import io.varve.recovery.snapshot.TickFinder;
+import io.varve.recovery.snapshot.RestoreMoments;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -90,7 +90,7 @@ public record ClusterReview(
                 .withOffsetGap(offsetGap)
                 .withMoment(
                         moment instanceof Moment.Past past
-                                ? new TickFinder(store).find(past)
+                                ? RestoreMoments.find(store, past)
                                 : moment);
     }
 

@@ -4,6 +4,7 @@ package io.varve.admin.recovery;
 import io.varve.broker.http.TopicRestoreView;
 import io.varve.objectstore.TimeText;
 import io.varve.recovery.restore.Rewind;
+import io.varve.recovery.snapshot.Moment;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -16,9 +17,11 @@ import org.jspecify.annotations.Nullable;
 /// @param localTime the same in this machine's zone
 /// @param offsetsLeftOut by how much the partitions that come back are shorter than they are now
 public record CutView(String time, String localTime, long offsetsLeftOut) {
-    /// @return null for a restore of the newest state
+    /// @return null for a restore of the newest state, also if it replaces a restore that nobody
+    ///   opened
     public static @Nullable CutView of(Optional<Rewind> rewind, Optional<Instant> restoredUntil) {
-        return rewind.flatMap(back -> restoredUntil.map(time -> at(time, back.offsets())))
+        return rewind.filter(back -> back.place() instanceof Moment.Exact || back.offsets() > 0)
+                .flatMap(back -> restoredUntil.map(time -> at(time, back.offsets())))
                 .orElse(null);
     }
 

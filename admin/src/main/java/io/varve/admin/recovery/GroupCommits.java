@@ -3,12 +3,18 @@ package io.varve.admin.recovery;
 
 import io.varve.admin.Cluster;
 import io.varve.admin.CommandFailure;
+import io.varve.admin.groups.ResetCommits;
+import io.varve.broker.http.TopicRestoreView;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -17,8 +23,8 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 
-/// Commits the offsets that groups get in restored topics. Kafka lets nobody else commit for a
-/// group that has members. Owner: one thread.
+/// Commits the offsets that groups get in restored topics. Groups with members are reset. Owner:
+/// one thread.
 final class GroupCommits {
     private final Cluster cluster;
 
@@ -28,16 +34,29 @@ final class GroupCommits {
 
     /// Those of these groups that have members now.
     List<String> withMembers(Collection<String> groups) throws CommandFailure {
+        return those(
+                groups,
+                group ->
+                        group.groupState()
+                                .filter(state ->
+                                        state != GroupState.EMPTY && state != GroupState.DEAD)
+                                .isPresent());
+    }
+
+    /// Those of these groups in which no member has ever joined: their readers assign partitions
+    /// themselves.
+    List<String> withoutMembership(Collection<String> groups) throws CommandFailure {
+        return those(groups, GroupListing::isSimpleConsumerGroup);
+    }
+
+    private List<String> those(Collection<String> groups, Predicate<GroupListing> wanted)
+            throws CommandFailure {
         if (groups.isEmpty()) {
             return List.of();
         }
         try (Admin admin = cluster.admin()) {
             return cluster.ask("cannot list the groups", admin.listGroups().all()).stream()
-                    .filter(group ->
-                            group.groupState()
-                                    .filter(state ->
-                                            state != GroupState.EMPTY && state != GroupState.DEAD)
-                                    .isPresent())
+                    .filter(wanted)
                     .map(GroupListing::groupId)
                     .filter(groups::contains)
                     .sorted()
@@ -45,38 +64,69 @@ final class GroupCommits {
         }
     }
 
-    /// @param offsets by group, topic and partition
-    List<TopicRunView.Group> commit(Map<String, Map<String, Map<Integer, Long>>> offsets)
-            throws CommandFailure {
+    List<TopicRunView.Group> commit(TopicRestoreView.Outcome outcome) throws CommandFailure {
+        Set<String> names = new TreeSet<>(outcome.groups().keySet());
+        names.addAll(laterGroups(outcome).keySet());
         List<TopicRunView.Group> groups = new ArrayList<>();
-        if (offsets.isEmpty()) {
+        if (names.isEmpty()) {
             return groups;
         }
+        Set<String> active = Set.copyOf(withMembers(names));
         try (Admin admin = cluster.admin()) {
             Map<String, KafkaFuture<Void>> answers = new TreeMap<>();
-            offsets.forEach((group, topics) ->
-                    answers.put(
-                            group, admin.alterConsumerGroupOffsets(group, commits(topics)).all()));
+            for (String group : names) {
+                Map<TopicPartition, OffsetAndMetadata> commits = new HashMap<>();
+                offsets(outcome, group)
+                        .forEach((partition, offset) ->
+                                commits.put(partition, new OffsetAndMetadata(offset)));
+                if (active.contains(group)) {
+                    answers.put(group, reset(admin, outcome, group));
+                } else if (!commits.isEmpty()) {
+                    answers.put(group, admin.alterConsumerGroupOffsets(group, commits).all());
+                }
+            }
             for (Map.Entry<String, KafkaFuture<Void>> answer : answers.entrySet()) {
-                int count = commits(offsets.getOrDefault(answer.getKey(), Map.of())).size();
-                groups.add(
-                        new TopicRunView.Group(
-                                answer.getKey(),
-                                count,
-                                isAccepted(answer.getKey(), answer.getValue())));
+                String group = answer.getKey();
+                // A member may have joined just now.
+                boolean set =
+                        isAccepted(group, answer.getValue())
+                                || isAccepted(group, reset(admin, outcome, group));
+                groups.add(new TopicRunView.Group(group, offsets(outcome, group).size(), set));
             }
         }
         return groups;
     }
 
-    private static Map<TopicPartition, OffsetAndMetadata> commits(
-            Map<String, Map<Integer, Long>> topics) {
-        Map<TopicPartition, OffsetAndMetadata> commits = new HashMap<>();
-        topics.forEach((topic, partitions) ->
-                partitions.forEach((number, offset) ->
-                        commits.put(
-                                new TopicPartition(topic, number), new OffsetAndMetadata(offset))));
-        return commits;
+    private static KafkaFuture<Void> reset(
+            Admin admin, TopicRestoreView.Outcome outcome, String group) {
+        List<String> replaced = laterGroups(outcome).getOrDefault(group, List.of());
+        return ResetCommits.send(
+                admin,
+                group,
+                offsets(outcome, group),
+                outcome.topics().stream()
+                        .filter(topic -> replaced.contains(topic.topic()))
+                        .flatMap(topic ->
+                                topic.partitions().stream()
+                                        .map(each ->
+                                                new TopicPartition(
+                                                        topic.topic(), each.partition())))
+                        .toList());
+    }
+
+    private static Map<String, List<String>> laterGroups(TopicRestoreView.Outcome outcome) {
+        return Objects.requireNonNullElse(outcome.laterGroups(), Map.of());
+    }
+
+    private static Map<TopicPartition, Long> offsets(
+            TopicRestoreView.Outcome outcome, String group) {
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        outcome.groups()
+                .getOrDefault(group, Map.of())
+                .forEach((topic, partitions) ->
+                        partitions.forEach((number, offset) ->
+                                offsets.put(new TopicPartition(topic, number), offset)));
+        return offsets;
     }
 
     /// @return false when the group has members

@@ -80,14 +80,12 @@ public final class GroupRestore {
                                     new SeekTarget.AsOf(seen, recreated, ZoneOffset.UTC),
                                     notes::add);
                     if (seek.active()) {
-                        leftOut.add(
-                                new Unchanged(group, "it has members; stop them, and plan again"));
-                    } else {
-                        planned.add(
-                                new Planned(
-                                        past.knownAt(),
-                                        new SeekPlan(group, seek.partitions(), false, notes)));
+                        notes.add("its members join again, and go on at these offsets");
                     }
+                    planned.add(
+                            new Planned(
+                                    past.knownAt(),
+                                    new SeekPlan(group, seek.partitions(), seek.active(), notes)));
                 } catch (CommandFailure e) {
                     notes.addFirst(String.valueOf(e.getMessage()));
                     leftOut.add(new Unchanged(group, String.join("; ", notes)));

@@ -38,35 +38,32 @@ final class RestoreSteps {
         }
     }
 
-    /// Warns of groups that have members, or refuses.
-    void checkMembers(List<String> names, boolean refuse) throws CommandFailure {
+    /// Tells what becomes of the readers of these groups.
+    void describeReaders(List<String> names) throws CommandFailure {
         List<String> active = groups.withMembers(names);
-        if (active.isEmpty()) {
-            return;
+        if (!active.isEmpty()) {
+            say.accept(
+                    "the members of these groups join again, and go on at the offsets that the groups get: "
+                            + active);
         }
-        if (refuse) {
-            throw new CommandFailure(
-                    "groups have members, so their offsets cannot be set: groups="
-                            + active
-                            + "; stop the members first, or give --force to restore the topics and the other groups");
+        List<String> unreached = groups.withoutMembership(names);
+        if (!unreached.isEmpty()) {
+            say.accept(
+                    "these groups get offsets, but have no members that could be told: "
+                            + unreached
+                            + "; restart their readers, if any run");
         }
-        say.accept(
-                "these groups have members and get no offsets: "
-                        + active
-                        + "; members that lose their position go by auto.offset.reset. Stop them first to avoid that");
     }
 
-    /// Sets the groups' offsets, and lets the cluster forget the restore.
-    ///
-    /// @param needsAll it stays unfinished while a group has members
-    TopicsRestored finish(
-            TopicRecovery.Target target, TopicRestoreView.Outcome outcome, boolean needsAll)
+    /// Sets the groups' offsets, and lets the cluster forget the restore. It stays unfinished while
+    /// a coordinator of an earlier version refuses a group that has members.
+    TopicsRestored finish(TopicRecovery.Target target, TopicRestoreView.Outcome outcome)
             throws CommandFailure {
         outcome.topics()
                 .forEach(topic ->
                         say.accept("open: topic=" + topic.topic() + ", id=" + topic.topicId()));
-        List<TopicRunView.Group> committed = groups.commit(outcome.groups());
-        boolean whole = !needsAll || committed.stream().allMatch(TopicRunView.Group::set);
+        List<TopicRunView.Group> committed = groups.commit(outcome);
+        boolean whole = committed.stream().allMatch(TopicRunView.Group::set);
         if (whole && target.upgraded()) {
             target.broker().post(target.path() + "/finish");
         }

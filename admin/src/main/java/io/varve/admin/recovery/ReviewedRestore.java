@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 public final class ReviewedRestore {
     private final Cluster cluster;
 
-    /// @param groupsWithMembers they get no offsets while they have members
+    /// @param groupsWithMembers their members will join again
     /// @param warnings about the plan's making
     public record Plan(
             RestoreReview review, List<String> groupsWithMembers, List<String> warnings) {
@@ -36,16 +36,14 @@ public final class ReviewedRestore {
 
         /// What a run needs of it, however many partitions it has.
         public Approved approved(TopicRequest request) {
-            return new Approved(
-                    request, review.fingerprint(), groupsOf(review), warnings.isEmpty());
+            return new Approved(request, review.fingerprint(), warnings.isEmpty());
         }
     }
 
     /// A plan that somebody has agreed to.
     ///
     /// @param flushed whether it knew the newest records
-    public record Approved(
-            TopicRequest request, String fingerprint, List<String> groups, boolean flushed) {}
+    public record Approved(TopicRequest request, String fingerprint, boolean flushed) {}
 
     /// A restore whose topics are open, and that nobody has finished. It may still be running.
     ///
@@ -81,16 +79,14 @@ public final class ReviewedRestore {
         return review.groups().stream().map(RestoreReview.GroupOffset::group).distinct().toList();
     }
 
-    /// @param force go on although groups that are to get their old offsets have members
     /// @throws CommandFailure of the kind `UNAVAILABLE` when the topics may be open all the same;
     ///   [#unfinished] then lists the restore
-    public TopicsRestored run(Approved plan, boolean force, Consumer<Step> progress)
-            throws CommandFailure {
+    public TopicsRestored run(Approved plan, Consumer<Step> progress) throws CommandFailure {
         TopicRequest request = plan.request();
         RestoreSteps steps = new RestoreSteps(cluster, _ -> {});
         TopicRecovery.Target target = target(UUID.randomUUID().toString().replace("-", ""));
         progress.accept(Step.FLUSH);
-        steps.checkMembers(plan.groups(), request.withGroups() && !force);
+
         List<String> warnings = new ArrayList<>();
         new RestoreSteps(cluster, warnings::add).flush(cluster.brokers(), request);
         if (plan.flushed() && !warnings.isEmpty()) {
@@ -111,7 +107,7 @@ public final class ReviewedRestore {
                         TopicRestoreView.Outcome.class);
         progress.accept(Step.GROUPS);
         try {
-            return steps.finish(target, outcome, request.withGroups());
+            return steps.finish(target, outcome);
         } catch (CommandFailure e) {
             throw new CommandFailure(
                     CommandFailure.Kind.UNAVAILABLE,
@@ -137,7 +133,7 @@ public final class ReviewedRestore {
     /// Sets the offsets of all groups of an unfinished restore.
     public TopicsRestored proceed(String run) throws CommandFailure {
         TopicRestoreView.Outcome outcome = outcome(run);
-        return new RestoreSteps(cluster, _ -> {}).finish(target(run), outcome, true);
+        return new RestoreSteps(cluster, _ -> {}).finish(target(run), outcome);
     }
 
     /// Forgets an unfinished restore. Its topics stay, and its groups keep the offsets that they

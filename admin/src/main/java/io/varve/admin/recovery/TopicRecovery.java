@@ -25,7 +25,7 @@ public final class TopicRecovery {
     private final Operator operator;
     private final Cluster cluster;
     private final TopicRequest request;
-    private final boolean force;
+
     private final InstantSource clock;
     private final RestoreSteps steps;
 
@@ -66,7 +66,7 @@ public final class TopicRecovery {
         boolean agrees(String intent) throws CommandFailure;
     }
 
-    /// @param force go on although groups that are to get offsets have members
+    /// @param force has no effect, and is accepted where it once had one
     public TopicRecovery(
             Cluster cluster,
             Operator operator,
@@ -81,7 +81,7 @@ public final class TopicRecovery {
         this.cluster = cluster;
 
         this.request = request;
-        this.force = force;
+
         this.clock = clock;
         this.steps = new RestoreSteps(cluster, operator::say);
     }
@@ -161,7 +161,7 @@ public final class TopicRecovery {
         Preview preview = work.plan();
         preview.notes().forEach(operator::say);
         operator.show(RetentionView.ofTopics(preview.defaultsKnown(), preview.retention()));
-        steps.checkMembers(preview.groups(), request.withGroups() && !force);
+        steps.describeReaders(preview.groups());
         if (request.naming().inPlace()
                 && request.offsetGap() == 0
                 && preview.recommendedOffsetGap() > 0) {
@@ -206,6 +206,6 @@ public final class TopicRecovery {
     }
 
     private Optional<TopicsRestored> finish(Target target, Outcome outcome) throws CommandFailure {
-        return Optional.of(steps.finish(target, outcome, request.withGroups()));
+        return Optional.of(steps.finish(target, outcome));
     }
 }

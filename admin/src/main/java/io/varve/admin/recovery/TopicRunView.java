@@ -25,6 +25,6 @@ public record TopicRunView(
         List<Found> notes) {
 
     /// @param offsets how many it was to get
-    /// @param set false when it has members
+    /// @param set false when it has members, and a coordinator of an earlier version
     public record Group(String group, int offsets, boolean set) {}
 }

@@ -306,6 +306,7 @@ class OverviewTest {
                         List.of(),
                         rehearsalFailedAt,
                         List.of(),
-                        id == 2 ? diverged : List.of()));
+                        id == 2 ? diverged : List.of(),
+                        null));
     }
 }

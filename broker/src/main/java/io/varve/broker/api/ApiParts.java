@@ -3,6 +3,7 @@ package io.varve.broker.api;
 
 import io.varve.broker.audit.AuditLog;
 import io.varve.broker.authorizer.RequestRights;
+import io.varve.broker.coordinator.GroupResets;
 import io.varve.broker.memory.MemoryBudget;
 import io.varve.broker.metadata.ProducerIds;
 import io.varve.broker.quota.ClientQuotas;
@@ -61,6 +62,7 @@ public record ApiParts(
         ArchiveAcks archiveAcks,
         ProducerIds producerIds,
         GroupCoordinator groups,
+        GroupResets resets,
         Transactions transactions,
         ShareGroups shares,
         Executor workers,

@@ -6,15 +6,18 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.varve.broker.audit.AuditLog;
+import io.varve.broker.coordinator.GroupResets;
 import io.varve.broker.network.Request;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.OffsetCommitRequest;
 import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.network.RequestConvertToJson;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +48,11 @@ final class ChangeAudit {
                             ApiKeys.UPDATE_FEATURES,
                             ApiKeys.UNREGISTER_BROKER,
                             ApiKeys.DELETE_GROUPS,
+                            ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+                            ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
                             ApiKeys.OFFSET_DELETE));
 
+    private static final Pattern TOOLS = Pattern.compile("adminclient-|varve");
     private static final Set<String> SECRETS = Set.of("salt", "saltedPassword", "hmac");
     private static final TextNode HIDDEN = new TextNode("[hidden]");
 
@@ -59,7 +65,7 @@ final class ChangeAudit {
     CompletionStage<@Nullable AbstractResponse> answer(
             Request request, Supplier<CompletionStage<@Nullable AbstractResponse>> handler) {
         RequestContext user = request.context();
-        if (!CHANGES.contains(user.header.apiKey())) {
+        if (!CHANGES.contains(user.header.apiKey()) && !isSeek(request)) {
             return handler.get();
         }
         JsonNode asked = asked(request); // now: what is refused leaves the request
@@ -79,6 +85,15 @@ final class ChangeAudit {
                             asked,
                             result);
                 });
+    }
+
+    /// Consumers that assign partitions themselves also commit without a member, too often for the
+    /// log. Tools are told from them by their client id.
+    private static boolean isSeek(Request request) {
+        return request.body() instanceof OffsetCommitRequest commit
+                && commit.data().generationIdOrMemberEpoch() < 0
+                && (TOOLS.matcher(String.valueOf(request.context().clientId())).lookingAt()
+                        || GroupResets.isAskedBy(commit.data()));
     }
 
     private static JsonNode asked(Request request) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.api;
 
+import io.varve.broker.coordinator.GroupResets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +12,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
@@ -46,9 +48,17 @@ final class GroupOffsetsHandler {
     private static final short KNOWS_LOADING = 2;
 
     private final GroupCoordinator groups;
+    private final GroupResets resets;
+    private final RemovedMembers removed;
     private final Partitions partitions;
 
-    GroupOffsetsHandler(GroupCoordinator groups, Partitions partitions) {
+    GroupOffsetsHandler(
+            GroupCoordinator groups,
+            GroupResets resets,
+            RemovedMembers removed,
+            Partitions partitions) {
+        this.resets = resets;
+        this.removed = removed;
         this.groups = groups;
         this.partitions = partitions;
     }
@@ -63,6 +73,13 @@ final class GroupOffsetsHandler {
                     partitions.topic(topic.name(), byId ? topic.topicId() : Uuid.ZERO_UUID);
             if (image.isEmpty()) {
                 Errors error = byId ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION;
+                if (byId
+                        && !request.data().memberId().isEmpty()
+                        && (resets.isRecent(request.data().groupId())
+                                || partitions.wasRestored(topic.topicId()))) {
+                    // The topic was replaced. A member would repeat this commit until it times out.
+                    error = Errors.UNKNOWN_MEMBER_ID;
+                }
                 answer.addPartitions(
                         topic.topicId(),
                         topic.name(),
@@ -94,8 +111,38 @@ final class GroupOffsetsHandler {
             return CompletableFuture.completedFuture(answer.build());
         }
         OffsetCommitRequestData data = request.data().duplicate().setTopics(known);
-        return groups.commitOffsets(context, data, BufferSupplier.NO_CACHING)
-                .thenApply(committed -> answer.merge(committed).build());
+        return store(context, data).thenApply(committed -> answer.merge(committed).build());
+    }
+
+    private CompletableFuture<OffsetCommitResponseData> store(
+            RequestContext context, OffsetCommitRequestData commit) {
+        if (GroupResets.isAskedBy(commit)) {
+            return resets.reset(commit)
+                    .handle((_, failure) ->
+                            OffsetCommitRequest.getErrorResponse(
+                                    commit,
+                                    failure == null
+                                            ? Errors.NONE
+                                            : Errors.forException(Answers.cause(failure))));
+        }
+        if (!removed.mayCommit(context, commit.groupId())) {
+            return CompletableFuture.completedFuture(
+                    OffsetCommitRequest.getErrorResponse(commit, Errors.UNKNOWN_MEMBER_ID));
+        }
+        return groups.commitOffsets(context, commit, BufferSupplier.NO_CACHING)
+                .thenApply(committed -> {
+                    for (var topic : committed.topics()) {
+                        for (var partition : topic.partitions()) {
+                            partition.setErrorCode(
+                                    removed.answer(
+                                            context,
+                                            commit.groupId(),
+                                            commit.generationIdOrMemberEpoch(),
+                                            partition.errorCode()));
+                        }
+                    }
+                    return committed;
+                });
     }
 
     /// Offsets that count when the transaction is committed.
@@ -203,6 +250,9 @@ final class GroupOffsetsHandler {
         return groups.fetchOffsets(context, group.duplicate().setTopics(known), requireStable)
                 .thenApply(found -> {
                     OffsetFetchResponseGroup answer = byId ? withIds(found) : found;
+                    if (answer.errorCode() == Errors.NONE.code()) {
+                        removed.hasReadOffsets(context, group.groupId());
+                    }
                     if (answer.errorCode() == Errors.NONE.code() && !unknown.isEmpty()) {
                         List<OffsetFetchResponseTopics> topics = new ArrayList<>(answer.topics());
                         topics.addAll(unknown);

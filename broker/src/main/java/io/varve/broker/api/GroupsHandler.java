@@ -34,8 +34,10 @@ final class GroupsHandler {
     private static final short OPERATIONS_IN_DESCRIBE = 3;
 
     private final GroupCoordinator groups;
+    private final RemovedMembers removed;
 
-    GroupsHandler(GroupCoordinator groups) {
+    GroupsHandler(GroupCoordinator groups, RemovedMembers removed) {
+        this.removed = removed;
         this.groups = groups;
     }
 
@@ -57,7 +59,15 @@ final class GroupsHandler {
 
     CompletableFuture<HeartbeatResponse> heartbeat(
             RequestContext context, HeartbeatRequest request) {
-        return groups.heartbeat(context, request.data()).thenApply(HeartbeatResponse::new);
+        return groups.heartbeat(context, request.data())
+                .thenApply(data ->
+                        new HeartbeatResponse(
+                                data.setErrorCode(
+                                        removed.answer(
+                                                context,
+                                                request.data().groupId(),
+                                                request.data().generationId(),
+                                                data.errorCode()))));
     }
 
     CompletableFuture<LeaveGroupResponse> leave(RequestContext context, LeaveGroupRequest request) {
@@ -68,7 +78,14 @@ final class GroupsHandler {
     CompletableFuture<ConsumerGroupHeartbeatResponse> consumerHeartbeat(
             RequestContext context, ConsumerGroupHeartbeatRequest request) {
         return groups.consumerGroupHeartbeat(context, request.data())
-                .thenApply(ConsumerGroupHeartbeatResponse::new);
+                .thenApply(data ->
+                        new ConsumerGroupHeartbeatResponse(
+                                data.setErrorCode(
+                                        removed.answer(
+                                                context,
+                                                request.data().groupId(),
+                                                request.data().memberEpoch(),
+                                                data.errorCode()))));
     }
 
     CompletableFuture<ConsumerGroupDescribeResponse> describeConsumerGroups(

@@ -216,17 +216,19 @@ public final class KafkaApi implements RequestHandler {
         coordinators =
                 new CoordinatorHandler(
                         parts.groups(), coordinated, shares, partitions, leaders, parts.changes());
-        groups = new GroupsHandler(parts.groups());
-        shareGroups = new ShareGroupsHandler(parts.groups(), partitions);
+        RemovedMembers removed = new RemovedMembers(parts.resets());
+        groups = new GroupsHandler(parts.groups(), removed);
+        shareGroups = new ShareGroupsHandler(parts.groups(), removed, partitions);
         streamsGroups =
                 new StreamsGroupsHandler(
                         parts.groups(),
+                        removed,
                         parts.changes(),
                         (user, topics) ->
                                 parts.rights()
                                         .map(known -> known.uncreatable(user, topics))
                                         .orElse(Set.of()));
-        groupOffsets = new GroupOffsetsHandler(parts.groups(), partitions);
+        groupOffsets = new GroupOffsetsHandler(parts.groups(), parts.resets(), removed, partitions);
         producers = new ProducersHandler(partitions, parts.clock(), parts.producerIdExpiration());
         transactions = new TransactionsHandler(coordinated, parts.groups(), groupOffsets);
         telemetry = new TelemetryHandler(parts.cluster(), parts.clientMetrics(), parts.clock());

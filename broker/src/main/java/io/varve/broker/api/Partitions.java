@@ -9,6 +9,7 @@ import io.varve.broker.state.Leadership;
 import io.varve.broker.state.PartitionView;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.metadata.MountPlace;
+import io.varve.manifest.metadata.RestoredRow;
 import io.varve.manifest.metadata.ShardDirectories;
 import io.varve.manifest.metadata.ShardRow;
 import java.util.Optional;
@@ -33,6 +34,11 @@ final class Partitions {
                 !Uuid.ZERO_UUID.equals(id)
                         ? cluster.image().topics().getTopic(id)
                         : name == null ? null : cluster.image().topics().getTopic(name));
+    }
+
+    /// Whether a topic that exists was restored from the one with this id.
+    boolean wasRestored(Uuid id) {
+        return RestoredRow.hasDescendant(cluster.image().configs(), id);
     }
 
     /// See [ReadOnlyTopics#why].

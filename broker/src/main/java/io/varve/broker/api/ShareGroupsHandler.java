@@ -36,10 +36,12 @@ final class ShareGroupsHandler {
     private static final int MEMBER_ID_MAX = 36;
 
     private final GroupCoordinator groups;
+    private final RemovedMembers removed;
     private final Partitions partitions;
 
-    ShareGroupsHandler(GroupCoordinator groups, Partitions partitions) {
+    ShareGroupsHandler(GroupCoordinator groups, RemovedMembers removed, Partitions partitions) {
         this.groups = groups;
+        this.removed = removed;
         this.partitions = partitions;
     }
 
@@ -51,7 +53,14 @@ final class ShareGroupsHandler {
             RequestContext context, ShareGroupHeartbeatRequest request) {
         return isMember(request.data().memberId())
                 ? groups.shareGroupHeartbeat(context, request.data())
-                        .thenApply(ShareGroupHeartbeatResponse::new)
+                        .thenApply(data ->
+                                new ShareGroupHeartbeatResponse(
+                                        data.setErrorCode(
+                                                removed.answer(
+                                                        context,
+                                                        request.data().groupId(),
+                                                        request.data().memberEpoch(),
+                                                        data.errorCode()))))
                 : CompletableFuture.failedFuture(
                         Errors.INVALID_REQUEST.exception("Invalid member id in the request."));
     }

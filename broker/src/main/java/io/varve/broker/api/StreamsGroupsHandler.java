@@ -32,6 +32,7 @@ final class StreamsGroupsHandler {
             StreamsGroupHeartbeatResponse.Status.MISSING_INTERNAL_TOPICS.code();
 
     private final GroupCoordinator groups;
+    private final RemovedMembers removed;
     private final ClusterChanges changes;
 
     /// Topics that are being created: members ask for them with every heartbeat.
@@ -42,9 +43,11 @@ final class StreamsGroupsHandler {
     /// @param uncreatable of some topics, those that a user may not create
     StreamsGroupsHandler(
             GroupCoordinator groups,
+            RemovedMembers removed,
             ClusterChanges changes,
             BiFunction<RequestContext, Set<String>, Set<String>> uncreatable) {
         this.groups = groups;
+        this.removed = removed;
         this.changes = changes;
         this.uncreatable = uncreatable;
     }
@@ -66,8 +69,15 @@ final class StreamsGroupsHandler {
         }
         return groups.streamsGroupHeartbeat(context, request.data())
                 .thenCompose(result -> {
+                    StreamsGroupHeartbeatResponseData data = result.data();
                     StreamsGroupHeartbeatResponse answer =
-                            new StreamsGroupHeartbeatResponse(result.data());
+                            new StreamsGroupHeartbeatResponse(
+                                    data.setErrorCode(
+                                            removed.answer(
+                                                    context,
+                                                    request.data().groupId(),
+                                                    request.data().memberEpoch(),
+                                                    data.errorCode())));
                     Set<String> forbidden =
                             uncreatable.apply(context, result.creatableTopics().keySet());
                     if (!forbidden.isEmpty()) {

@@ -18,6 +18,7 @@ import static org.apache.kafka.common.acl.AclOperation.TWO_PHASE_COMMIT;
 import static org.apache.kafka.common.acl.AclOperation.WRITE;
 
 import io.varve.broker.audit.AuditLog;
+import io.varve.broker.coordinator.GroupResets;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -229,8 +230,10 @@ public final class RequestRights {
                             .needs(
                                     mayDescribe(user, StreamsTopics.of(body.data())),
                                     Errors.TOPIC_AUTHORIZATION_FAILED);
+            // A reset makes other groups wait too, while the coordinator loads.
             case OffsetCommitRequest body ->
-                    asked.needs(group(READ, body.data().groupId()))
+                    (GroupResets.isAskedBy(body.data()) ? asked.needs(cluster(ALTER)) : asked)
+                            .needs(group(READ, body.data().groupId()))
                             .each(
                                     body.data().topics(),
                                     each -> topicOf(READ, each.name(), each.topicId()));

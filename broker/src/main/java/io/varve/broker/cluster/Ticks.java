@@ -259,7 +259,12 @@ public final class Ticks {
         return taken.shipped()
                 .thenRun(() -> {
                     shipped = taken.tick();
-                    restorableUntilMs.accumulateAndGet(taken.tick().timeMs(), Math::max);
+                    // Ticks may be shipped out of order, but a time in the future came from a wrong
+                    // clock.
+                    restorableUntilMs.updateAndGet(untilMs ->
+                            untilMs > parts.clock().millis()
+                                    ? taken.tick().timeMs()
+                                    : Math.max(untilMs, taken.tick().timeMs()));
                 });
     }
 

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -94,7 +95,10 @@ public record TopicRestoreJob(
                                         item.source().bytes(),
                                         replaces(item)))
                         .toList(),
-                List.copyOf(groups().keySet()),
+                Stream.concat(groups().keySet().stream(), laterGroups().keySet().stream())
+                        .distinct()
+                        .sorted()
+                        .toList(),
                 plan.recommendedOffsetGap(),
                 known,
                 RetentionForecast.of(
@@ -103,7 +107,7 @@ public record TopicRestoreJob(
                         plan.sources().stream().map(TopicSource::topic).toList(),
                         known ? Map.of() : defaults,
                         nowMs),
-                plan.notes());
+                notes());
     }
 
     /// The topics to write, each under a new id, in the order of the plan.
@@ -143,6 +147,7 @@ public record TopicRestoreJob(
                 copied,
                 topics,
                 groups(),
+                laterGroups(),
                 plan.sources().stream().flatMap(each -> each.findings().stream()).toList());
     }
 
@@ -153,7 +158,8 @@ public record TopicRestoreJob(
             throws IOException {
         List<TopicToRestore> topics = new ArrayList<>();
         for (RestoredTopic topic : written) {
-            TopicSource from = plan.items().get(topics.size()).source();
+            Item item = plan.items().get(topics.size());
+            TopicSource from = item.source();
             topics.add(
                     new TopicToRestore(
                             topic.name(),
@@ -171,7 +177,8 @@ public record TopicRestoreJob(
                                                     each.epochs()))
                                     .toList(),
                             RetentionGuards.of(source, from.settings(), from.topic()),
-                            Optional.of(topic.fromId())));
+                            Optional.of(topic.fromId()),
+                            item.readers().shareGroups()));
         }
         return new TopicsToRestore(
                 run, topics, replaced(), TopicRestoreView.JSON.writeValueAsString(outcome));
@@ -193,11 +200,24 @@ public record TopicRestoreJob(
         Map<String, Map<String, Map<Integer, Long>>> groups = new TreeMap<>();
         plan.items()
                 .forEach(item ->
-                        item.groups()
+                        item.readers()
+                                .groups()
                                 .forEach((group, offsets) ->
                                         groups.computeIfAbsent(group, _ -> new TreeMap<>())
                                                 .put(item.name(), offsets)));
         return groups;
+    }
+
+    private Map<String, List<String>> laterGroups() {
+        Map<String, List<String>> topics = new TreeMap<>();
+        plan.items()
+                .forEach(item ->
+                        item.readers()
+                                .laterGroups()
+                                .forEach(group ->
+                                        topics.computeIfAbsent(group, _ -> new ArrayList<>())
+                                                .add(item.name())));
+        return topics;
     }
 
     private @Nullable Cut cut() {
@@ -212,5 +232,20 @@ public record TopicRestoreJob(
 
     private static @Nullable String replaces(Item item) {
         return item.replaces().map(Uuid::toString).orElse(null);
+    }
+
+    private List<String> notes() {
+        List<String> shared =
+                plan.items().stream()
+                        .flatMap(item -> item.readers().shareGroups().keySet().stream())
+                        .distinct()
+                        .sorted()
+                        .toList();
+        return shared.isEmpty()
+                ? plan.notes()
+                : Stream.concat(
+                                plan.notes().stream(),
+                                Stream.of("share groups go on where they were: " + shared))
+                        .toList();
     }
 }

@@ -61,6 +61,9 @@ public final class TopicRestores implements TopicRestoreView {
     /// Time for an operator to answer the command's question.
     private static final Duration PLAN_KEPT = Duration.ofMinutes(5);
 
+    /// Groups read on meanwhile, and a restore in place carries their offsets over.
+    private static final Duration IN_PLACE_PLAN_KEPT = Duration.ofSeconds(10);
+
     /// With these, the controller may have made the change all the same.
     private static final Set<Errors> UNCLEAR =
             Set.of(Errors.NOT_CONTROLLER, Errors.REQUEST_TIMED_OUT, Errors.UNKNOWN_SERVER_ERROR);
@@ -141,7 +144,15 @@ public final class TopicRestores implements TopicRestoreView {
         try {
             kept = null;
             TopicRestoreJob job = checked(run, request);
-            kept = new Kept(job, parts.clock().instant().plus(PLAN_KEPT));
+            kept =
+                    new Kept(
+                            job,
+                            parts.clock()
+                                    .instant()
+                                    .plus(
+                                            request.naming().inPlace()
+                                                    ? IN_PLACE_PLAN_KEPT
+                                                    : PLAN_KEPT));
             return new Planning(job.preview(parts.clock().millis()));
         } catch (PlanMeter.TooLarge e) {
             LOG.warn("a restore of topics is left to its command: {}", e.getMessage());

@@ -2,10 +2,14 @@
 package io.varve.broker.coordinator;
 
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
@@ -37,6 +41,10 @@ final class CommittedLoader<U> implements CoordinatorLoader<U> {
     private final InstantSource clock;
     private final int chunkBytes;
     private final CountDownLatch closing = new CountDownLatch(1);
+    private final Map<Integer, Loads> loads = new ConcurrentHashMap<>();
+
+    /// The loads of one partition take turns, because an earlier one may still write corrections.
+    private record Loads(ReentrantLock turn, AtomicLong newest) {}
 
     CommittedLoader(
             CoordinatorLog log,
@@ -56,17 +64,40 @@ final class CommittedLoader<U> implements CoordinatorLoader<U> {
     @Override
     public CompletableFuture<LoadSummary> load(TopicPartition tp, CoordinatorPlayback<U> playback) {
         CompletableFuture<LoadSummary> result = new CompletableFuture<>();
+        Loads own =
+                loads.computeIfAbsent(
+                        tp.partition(), _ -> new Loads(new ReentrantLock(), new AtomicLong()));
+        long number = own.newest().incrementAndGet();
+        CompletableFuture<LoadSummary> outcome = new CompletableFuture<>();
+        var _ =
+                outcome.whenComplete((summary, failure) -> {
+                    // Kafka's runtime would take the outcome of an earlier load for that of the
+                    // newest.
+                    if (own.newest().get() != number) {
+                        return;
+                    }
+                    if (failure == null) {
+                        result.complete(summary);
+                    } else {
+                        result.completeExceptionally(failure);
+                    }
+                });
         Thread.ofVirtual()
                 .name("load-" + tp)
                 .start(() -> {
+                    own.turn().lock();
                     try {
-                        result.complete(loadNow(tp.partition(), playback));
+                        if (own.newest().get() == number) {
+                            outcome.complete(loadNow(tp.partition(), playback));
+                        }
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
-                        result.completeExceptionally(
+                        outcome.completeExceptionally(
                                 new NotLeaderOrFollowerException("interrupted: partition=" + tp));
                     } catch (RuntimeException | Error e) {
-                        result.completeExceptionally(e);
+                        outcome.completeExceptionally(e);
+                    } finally {
+                        own.turn().unlock();
                     }
                 });
         return result;

@@ -155,6 +155,11 @@ public final class CoordinatorTopic<U> implements AutoCloseable {
         elections.start(coordinator);
     }
 
+    /// The coordinator loads the partition again, with its corrections. Never blocks.
+    void reload(int partition) {
+        elections.reloadSoon(partition);
+    }
+
     /// The metadata changed: the topic may be new. Never blocks.
     public void lookAgain() {
         elections.compareSoon();

@@ -43,6 +43,7 @@ final class CoordinatorWriter implements PartitionWriter {
     private final Supplier<LogConfig> config;
     private final EnlistedCommits enlisted;
     private final Map<Integer, Election> elections = new ConcurrentHashMap<>();
+    private volatile Runnable onLoaded = () -> {};
 
     CoordinatorWriter(CoordinatorLog log, Supplier<LogConfig> config, EnlistedCommits enlisted) {
         this.log = log;
@@ -65,6 +66,17 @@ final class CoordinatorWriter implements PartitionWriter {
     OptionalInt electedEpoch(int partition) {
         Election election = elections.get(partition);
         return election == null ? OptionalInt.empty() : OptionalInt.of(election.leaderEpoch());
+    }
+
+    /// Whether the coordinator has loaded the partition in this election: only then does it listen.
+    boolean isLoaded(int partition) {
+        Election election = elections.get(partition);
+        return election != null && !election.listeners().isEmpty();
+    }
+
+    /// @param action does not block
+    void whenLoaded(Runnable action) {
+        onLoaded = action;
     }
 
     /// Something may have been committed.
@@ -92,6 +104,7 @@ final class CoordinatorWriter implements PartitionWriter {
         if (election != null) {
             election.listeners().add(listener);
             applied(tp.topic(), tp.partition()); // what was committed between the load and now
+            onLoaded.run();
         }
     }
 

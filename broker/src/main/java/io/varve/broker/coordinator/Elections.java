@@ -4,7 +4,9 @@ package io.varve.broker.coordinator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +31,7 @@ final class Elections {
     private final AtomicBoolean changed = new AtomicBoolean();
     private final AtomicBoolean comparing = new AtomicBoolean();
     private final Map<Integer, Integer> told = new HashMap<>(); // leader epoch by partition
+    private final Set<Integer> toReload = ConcurrentHashMap.newKeySet();
     private final IntSupplier revision;
     private int toldRevision;
     private volatile @Nullable Elected coordinator; // set while it is told
@@ -51,6 +54,11 @@ final class Elections {
     /// From now on the coordinator is told.
     void start(Elected told) {
         coordinator = told;
+        writer.whenLoaded(() -> {
+            if (!toReload.isEmpty()) {
+                compareSoon();
+            }
+        });
         compareSoon();
     }
 
@@ -67,17 +75,29 @@ final class Elections {
         }
     }
 
+    void reloadSoon(int partition) {
+        toReload.add(partition);
+        compareSoon();
+    }
+
     private void compare() {
         try {
             for (Elected elected = coordinator;
                     elected != null && changed.getAndSet(false);
                     elected = coordinator) {
                 int now = revision.getAsInt();
-                boolean reload = now != toldRevision;
+                if (now != toldRevision) {
+                    toReload.addAll(told.keySet());
+                }
                 toldRevision = now;
                 int count = log.partitionCount().orElse(0);
                 for (int partition = 0; partition < count && coordinator != null; partition++) {
-                    compare(elected, partition, reload);
+                    // Kafka's runtime would take the end of a load that is under way for that of
+                    // the next one.
+                    compare(
+                            elected,
+                            partition,
+                            writer.isLoaded(partition) && toReload.remove(partition));
                 }
             }
         } finally {
@@ -98,6 +118,7 @@ final class Elections {
             before = null;
         }
         if (before == null && writable.isPresent()) {
+            toReload.remove(partition);
             told.put(partition, writable.getAsInt());
             writer.elected(partition, writable.getAsInt());
             elected.onElection(partition, writable.getAsInt());

@@ -7,11 +7,15 @@ import io.varve.broker.state.ShardListener;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
@@ -31,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /// Create it, register [#shardListener()] with each data shard and [#onMetadata] with the metadata
 /// before those start, then call [#start()] when the metadata is caught up. Until then [#service()]
 /// answers COORDINATOR_NOT_AVAILABLE. Thread-safe.
-public final class GroupCoordinatorHost implements AutoCloseable {
+public final class GroupCoordinatorHost implements GroupResets, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupCoordinatorHost.class);
     private static final String TOPIC = Topic.GROUP_METADATA_TOPIC_NAME;
     private static final long CLOSE_TIMEOUT_MS = 10_000;
@@ -42,6 +46,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
     private final CoordinatorTopic<CoordinatorRecord> topic;
     private final GroupCoordinatorService service;
     private final MetadataUpdates updates;
+    private final GroupCorrections corrections;
     private final Metrics metrics = new Metrics();
     private final ReentrantLock lock = new ReentrantLock(); // orders start, metadata and close
     private boolean started; // under lock
@@ -65,6 +70,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
         metadata = ports.metadata();
         this.log = log;
         defaultPartitions = config.topics().offsetsPartitions();
+        corrections = new GroupCorrections(log, ports);
         topic =
                 new CoordinatorTopic<>(
                         TOPIC,
@@ -72,11 +78,12 @@ public final class GroupCoordinatorHost implements AutoCloseable {
                         ports,
                         log,
                         new GroupCoordinatorRecordSerde(),
-                        new LoweredOffsets(log, ports.clock(), ports.cut(), ports::rebuilt),
+                        corrections,
                         new GroupCoordinatorConfig(config.coordinators()).offsetsLoadBufferSize());
         service =
                 KafkaCoordinator.build(
                         config.node().nodeId(),
+                        ports.clock(),
                         new RestoredGroupConfig(config.coordinators(), metadata, ports.clock()),
                         topic.writer(),
                         topic.loader(),
@@ -97,6 +104,27 @@ public final class GroupCoordinatorHost implements AutoCloseable {
     /// and names both ways.
     public GroupCoordinator service() {
         return service;
+    }
+
+    @Override
+    public CompletableFuture<Void> reset(OffsetCommitRequestData commit) {
+        int partition;
+        try {
+            partition = service.partitionFor(commit.groupId());
+        } catch (ApiException notStarted) {
+            return CompletableFuture.failedFuture(notStarted);
+        }
+        if (topic.electedEpoch(partition).isEmpty()) {
+            return CompletableFuture.failedFuture(Errors.NOT_COORDINATOR.exception());
+        }
+        CompletableFuture<Void> done = corrections.add(partition, commit);
+        topic.reload(partition);
+        return done;
+    }
+
+    @Override
+    public boolean isRecent(String group) {
+        return corrections.isRecent(group);
     }
 
     /// `__consumer_offsets` on this broker.

@@ -2,10 +2,10 @@
 package io.varve.broker.coordinator;
 
 import com.yammer.metrics.core.MetricsRegistry;
+import java.time.InstantSource;
 import java.util.Optional;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
@@ -24,6 +24,7 @@ final class KafkaCoordinator {
     /// @param authorizer decides which topics a subscription by pattern may match
     static GroupCoordinatorService build(
             int nodeId,
+            InstantSource clock,
             GroupCoordinatorConfig config,
             PartitionWriter writer,
             CoordinatorLoader<CoordinatorRecord> loader,
@@ -31,7 +32,7 @@ final class KafkaCoordinator {
             Optional<Plugin<Authorizer>> authorizer,
             ShareParts shares) {
         return new GroupCoordinatorService.Builder(nodeId, config)
-                .withTime(Time.SYSTEM)
+                .withTime(new BrokerTime(clock))
                 .withTimer(new SleepingTimer("group-timer"))
                 .withLoader(loader)
                 .withWriter(writer)

@@ -31,7 +31,7 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 /// partition's own restored end is it corrected, and the correction stands above. A commit that a
 /// client made since then is left alone for the same reason. Thread-safe; blocks, for the loader's
 /// virtual threads.
-final class LoweredOffsets implements CommittedLoader.Corrections<CoordinatorRecord> {
+final class LoweredOffsets {
     private final CoordinatorLog log;
     private final CorrectionWriter writer;
     private final InstantSource clock;
@@ -60,47 +60,31 @@ final class LoweredOffsets implements CommittedLoader.Corrections<CoordinatorRec
     /// What a commit is about.
     record Key(String group, String topic, int partition) {}
 
-    /// Corrects what must be, and waits until that is committed.
-    @Override
-    public boolean correct(
-            int partition,
-            int leaderEpoch,
-            CoordinatorLog.Ends ends,
-            CommittedReplay<CoordinatorRecord> replay)
-            throws InterruptedException {
-        boolean restored = afterRestore(partition, leaderEpoch, ends, replay);
-        boolean lost = afterRebuilds(partition, leaderEpoch, ends, replay);
-        return restored || lost;
-    }
-
-    private boolean afterRebuilds(
-            int partition,
-            int leaderEpoch,
-            CoordinatorLog.Ends ends,
-            CommittedReplay<CoordinatorRecord> replay)
+    /// The commits that lower offsets to the ends of rebuilt shards. Writes nothing.
+    List<CoordinatorRecord> afterRebuilds(
+            CoordinatorLog.Ends ends, CommittedReplay<CoordinatorRecord> replay)
             throws InterruptedException {
         Map<TopicPartition, RebuiltPartition> rows = new HashMap<>();
         rebuilt.get()
                 .forEach(row ->
                         rows.put(new TopicPartition(row.topicName(), row.id().partition()), row));
         if (rows.isEmpty()) {
-            return false;
+            return List.of();
         }
         NewestCommits newest =
                 new NewestCommits(
                         key -> rows.containsKey(new TopicPartition(key.topic(), key.partition())));
         replay.play(ends.logStart(), ends.highWatermark(), newest);
-        List<SimpleRecord> corrections = new ArrayList<>();
+        List<CoordinatorRecord> corrections = new ArrayList<>();
         newest.all()
                 .forEach((key, commit) -> {
                     RebuiltPartition row =
                             rows.get(new TopicPartition(key.topic(), key.partition()));
                     if (row != null && isOfLostRecords(commit.value(), row)) {
-                        corrections.add(correction(key, commit.value(), row.endOffset()));
+                        corrections.add(commit(key, commit.value(), row.endOffset()));
                     }
                 });
-        writer.append(partition, leaderEpoch, corrections);
-        return !corrections.isEmpty();
+        return corrections;
     }
 
     /// Clocks decide only where the client has named no leader epoch, or that of a link's source:
@@ -115,7 +99,10 @@ final class LoweredOffsets implements CommittedLoader.Corrections<CoordinatorRec
                         : commit.commitTimestamp() <= row.timeMs());
     }
 
-    private boolean afterRestore(
+    /// Lowers offsets to the restored ends, and waits until that is committed.
+    ///
+    /// @return whether anything was written
+    boolean afterRestore(
             int partition,
             int leaderEpoch,
             CoordinatorLog.Ends ends,
@@ -157,16 +144,19 @@ final class LoweredOffsets implements CommittedLoader.Corrections<CoordinatorRec
         return mine;
     }
 
+    private static CoordinatorRecord commit(Key key, OffsetCommitValue before, long to) {
+        return CoordinatorRecord.record(
+                new OffsetCommitKey()
+                        .setGroup(key.group())
+                        .setTopic(key.topic())
+                        .setPartition(key.partition()),
+                new ApiMessageAndVersion(
+                        before.duplicate().setOffset(to).setLeaderEpoch(-1),
+                        OffsetCommitValue.HIGHEST_SUPPORTED_VERSION));
+    }
+
     private SimpleRecord correction(Key key, OffsetCommitValue before, long to) {
-        CoordinatorRecord record =
-                CoordinatorRecord.record(
-                        new OffsetCommitKey()
-                                .setGroup(key.group())
-                                .setTopic(key.topic())
-                                .setPartition(key.partition()),
-                        new ApiMessageAndVersion(
-                                before.duplicate().setOffset(to).setLeaderEpoch(-1),
-                                OffsetCommitValue.HIGHEST_SUPPORTED_VERSION));
+        CoordinatorRecord record = commit(key, before, to);
         return new SimpleRecord(
                 clock.millis(), serde.serializeKey(record), serde.serializeValue(record));
     }

@@ -37,6 +37,7 @@ public record BrokerReport(
     /// @param linkProblems only the controller tells them; null from a version without links
     /// @param divergedReplicas those here whose committed log differs from their leader's, or did
     ///   within the last day; null from a version that does not look
+    /// @param clockJump of the machine's clock, now or within the last 15 minutes
     public record Details(
             String now,
             String startedAt,
@@ -53,7 +54,8 @@ public record BrokerReport(
             @Nullable List<String> mountProblems,
             @Nullable String rehearsalFailedAt,
             @Nullable List<String> linkProblems,
-            @Nullable List<String> divergedReplicas) {}
+            @Nullable List<String> divergedReplicas,
+            @Nullable String clockJump) {}
 
     /// What this broker knows of the outcome of a restore.
     ///

@@ -87,7 +87,8 @@ public record RestoreReview(
     public static RestoreReview of(TopicRestorePlan plan, TopicRestoreView.Preview preview) {
         List<GroupOffset> groups = new ArrayList<>();
         for (Item item : plan.items()) {
-            item.groups()
+            item.readers()
+                    .groups()
                     .forEach((group, offsets) ->
                             offsets.forEach((number, offset) ->
                                     groups.add(
@@ -156,8 +157,8 @@ public record RestoreReview(
                             (itself ? item.offsetsLeftOut() : item.present().offsets()) > 0,
                             fixed ? partitions(source) : "",
                             fixed && plan.request().withGroups()
-                                    ? item.groups()
-                                    : item.groups().keySet()));
+                                    ? item.readers().groups()
+                                    : item.readers().groups().keySet()));
         }
         return UUID.nameUUIDFromBytes(facts.toString().getBytes(UTF_8)).toString();
     }

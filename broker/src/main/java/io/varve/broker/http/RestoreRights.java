@@ -44,10 +44,10 @@ record RestoreRights(HttpUser user) {
                 user.require(AclOperation.DELETE, ResourceType.TOPIC, item.name());
             }
             // Their commits would fail only after the topics are open.
-            if (!item.groups().isEmpty()) {
+            if (!item.readers().all().isEmpty()) {
                 user.require(AclOperation.READ, ResourceType.TOPIC, item.name());
             }
-            item.groups().keySet().forEach(this::requireCommit);
+            item.readers().all().forEach(this::requireCommit);
         }
     }
 

@@ -96,11 +96,14 @@ public interface TopicRestoreView {
     ///
     /// @param copied whether records were copied; otherwise they are borrowed
     /// @param groups offsets that the command is to commit: by group, topic and partition
+    /// @param laterGroups by group, the replaced topics in which it keeps no other offsets; null
+    ///   from a broker of an earlier version
     record Outcome(
             @Nullable Cut cut,
             boolean copied,
             List<Topic> topics,
             Map<String, Map<String, Map<Integer, Long>>> groups,
+            @Nullable Map<String, List<String>> laterGroups,
             List<Finding> notes) {}
 
     /// @param replacedTopicId the topic that was deleted for it

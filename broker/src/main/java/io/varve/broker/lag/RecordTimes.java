@@ -9,6 +9,7 @@ import io.varve.broker.log.HotRange;
 import io.varve.broker.state.PartitionView;
 import io.varve.manifest.batch.BatchHeader;
 import io.varve.manifest.batch.Batches;
+import io.varve.manifest.state.AbortedTxn;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The timestamp of the first record at or after an offset. Transactions' markers are no records.
+/// The timestamp of the first record at or after an offset. Markers and aborted transactions have
+/// no records.
 ///
 /// A record is read once and its time kept while somebody asks for it. Reads are rationed; without
 /// one, an index in memory gives the time of a neighbouring record. The bucket is asked only for an
@@ -76,6 +78,9 @@ final class RecordTimes {
         volatile long stillMs;
 
         volatile long retryMs;
+
+        /// While the record may be of an open transaction: the last stable offset when it was read.
+        volatile long stableEnd = Long.MAX_VALUE;
     }
 
     /// @param threads may block
@@ -124,6 +129,9 @@ final class RecordTimes {
         Entry entry = entries.get(position);
         if (entry != null) {
             entry.askedMs = nowMs;
+            if (partition.lastStableOffset() > entry.stableEnd) {
+                entry.found = new Found.Unknown();
+            }
             if (!(entry.found instanceof Found.Unknown)) {
                 return entry.found;
             }
@@ -182,7 +190,14 @@ final class RecordTimes {
                 Optional<HotLease> lease = partition.lease(row);
                 if (lease.isPresent()) {
                     try (HotLease open = lease.get()) {
-                        entry.found = in(open.bytes(), position.offset(), row.endOffset());
+                        long stableEnd = partition.lastStableOffset();
+                        entry.stableEnd = stableEnd < row.endOffset() ? stableEnd : Long.MAX_VALUE;
+                        entry.found =
+                                in(
+                                        open.bytes(),
+                                        position.offset(),
+                                        row.endOffset(),
+                                        partition.abortedIn(position.offset(), row.endOffset()));
                         return entry.found;
                     }
                 }
@@ -199,7 +214,7 @@ final class RecordTimes {
         try {
             return switch (cold.peek(partition, offset).join()) {
                 case ColdRead.Found read ->
-                        in(Batches.joined(read.parts()), offset, read.endOffset());
+                        in(Batches.joined(read.parts()), offset, read.endOffset(), read.aborted());
                 case ColdRead.Nothing(long next) ->
                         next > offset ? new Found.Nothing(next) : new Found.Unknown();
             };
@@ -211,12 +226,30 @@ final class RecordTimes {
         }
     }
 
-    private static Found in(ByteBuffer batches, long offset, long endOffset) {
+    private static Found in(
+            ByteBuffer batches, long offset, long endOffset, List<AbortedTxn> aborted) {
         long from = offset;
         for (BatchHeader batch : Batches.in(batches)) {
-            if (batch.isControl() && batch.baseOffset() == from) {
-                from++;
+            if (batch.endOffset() <= from) {
+                continue;
             }
+            if (batch.isControl()) {
+                from = batch.endOffset();
+                continue;
+            }
+            AbortedTxn txn =
+                    aborted.stream()
+                            .filter(each ->
+                                    batch.isTransactional()
+                                            && each.producerId() == batch.producerId()
+                                            && each.firstOffset() <= batch.baseOffset()
+                                            && batch.baseOffset() < each.markerOffset())
+                            .findAny()
+                            .orElse(null);
+            if (txn == null) {
+                break;
+            }
+            from = batch.endOffset();
         }
         return RecordsByTime.first(batches, from, endOffset, Long.MIN_VALUE)
                 .<Found>map(record -> new Found.At(record.timestampMs()))

@@ -5,6 +5,7 @@ import io.varve.broker.link.LinkSource.Answer;
 import io.varve.broker.security.Causes;
 import io.varve.manifest.metadata.LinkLeftovers;
 import io.varve.manifest.metadata.LinkRow;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,6 +43,7 @@ final class FollowedGroups {
     private static final int GROUPS_AT_ONCE = 200;
 
     private final LinkParts parts;
+    private final RemovedOffsets removals = new RemovedOffsets();
 
     /// By group: its offsets here when they were last seen or written, and those of a commit whose
     /// outcome is unknown.
@@ -79,7 +81,8 @@ final class FollowedGroups {
         Set<String> groups = new HashSet<>();
         Set<String> active = new HashSet<>();
         try {
-            for (GroupListing group : source.groups()) {
+            Collection<GroupListing> listed = source.groups();
+            for (GroupListing group : listed) {
                 if (choice.hasGroup(group.groupId())
                         && group.type().equals(Optional.of(GroupType.SHARE))) {
                     findings.notes.add(
@@ -91,9 +94,14 @@ final class FollowedGroups {
                             .ifPresent(_ -> active.add(group.groupId()));
                 }
             }
-            if (groups.isEmpty()) {
+            if (listed.isEmpty()) {
                 findings.notes.add(
                         "the link sees no group at the source; if there are some, give its user the right Describe on them");
+            } else if (groups.isEmpty()) {
+                findings.notes.add(
+                        "no group follows: the source has "
+                                + listed.size()
+                                + "; check the patterns of --group, which must match whole names");
             }
         } catch (LinkSource.Failure e) {
             findings.problem(NOT_FOLLOWED, null, e.text());
@@ -119,6 +127,7 @@ final class FollowedGroups {
                         findings.problem(NOT_FOLLOWED, null, failed.failure().text());
                     }
                 });
+        removals.note(offsets, source);
         return new AtSource(offsets, active);
     }
 
@@ -133,6 +142,9 @@ final class FollowedGroups {
         wanted.values().removeIf(Map::isEmpty);
         expected.keySet().retainAll(seen);
         findings.groups = 0;
+        for (var gone : removals.in(ends.keySet()).entrySet()) {
+            remove(link, gone.getKey(), gone.getValue(), findings);
+        }
         if (wanted.isEmpty()) {
             return;
         }
@@ -179,6 +191,27 @@ final class FollowedGroups {
             cannotWrite("", e, findings);
         }
         record(link, outcomes, moved, findings);
+    }
+
+    /// A group that has had members here, or has committed here, keeps its offsets.
+    private void remove(
+            LinkRow link,
+            String group,
+            Set<TopicPartition> partitions,
+            LinkFindings.Builder findings) {
+        try {
+            boolean own =
+                    LinkLeftovers.GROUPS
+                                    .of(parts.metadata().image().configs(), link.name())
+                                    .contains(group)
+                            || parts.groups().joined().join().containsKey(group);
+            if (!own) {
+                parts.groups().delete(group, partitions).join();
+            }
+            removals.done(group);
+        } catch (CompletionException e) {
+            cannotWrite("group=" + group + ", ", e, findings);
+        }
     }
 
     private static void cannotWrite(

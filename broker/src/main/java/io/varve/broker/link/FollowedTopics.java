@@ -2,6 +2,7 @@
 package io.varve.broker.link;
 
 import io.varve.broker.link.LinkSource.Answer;
+import io.varve.broker.metadata.ClusterMetadata;
 import io.varve.broker.metadata.LinkedTopicChanges;
 import io.varve.broker.metadata.TopicResult;
 import io.varve.manifest.metadata.LinkLeftovers;
@@ -32,6 +33,7 @@ import org.slf4j.LoggerFactory;
 final class FollowedTopics {
     static final String DELETED = "topic-deleted";
     static final String SETTINGS = "settings-not-followed";
+    static final String KEEPS_LESS = "keeps-less";
 
     private static final Logger LOG = LoggerFactory.getLogger(FollowedTopics.class);
 
@@ -95,8 +97,17 @@ final class FollowedTopics {
             throws LinkSource.Failure, InterruptedException {
         MetadataImage image = parts.metadata().image();
         Map<Uuid, LinkedTopic> rows = linked(link);
+        Set<String> all = source.topicNames();
+        all.stream()
+                .filter(choice::leavesOut)
+                .sorted()
+                .forEach(name ->
+                        findings.notes.add(
+                                "a topic does not follow, because its name begins with two underscores: topic="
+                                        + name
+                                        + "; a --topic pattern that begins so too takes it"));
         Set<String> fresh =
-                source.topicNames().stream()
+                all.stream()
                         .filter(choice::hasTopic)
                         .collect(Collectors.toCollection(TreeSet::new));
         fresh.removeAll(LinkLeftovers.TOPICS.of(image.configs(), link.name()));
@@ -298,6 +309,7 @@ final class FollowedTopics {
             }
             Map<String, String> configs =
                     changes.settings(parts.metadata().image(), link, theirs.get());
+            compareRetention(link, topic.name(), theirs.get(), configs, findings);
             var row =
                     new LinkedTopic(
                             link.name(),
@@ -319,6 +331,35 @@ final class FollowedTopics {
         }
         if (!piece.isEmpty()) {
             submit(link, piece, findings);
+        }
+    }
+
+    /// A limit of the link was meant to keep records longer. One that was set on the topic here is
+    /// a choice for this topic.
+    private static void compareRetention(
+            LinkRow link,
+            String topic,
+            Map<String, String> theirs,
+            Map<String, String> ours,
+            LinkFindings.Builder findings) {
+        for (String key : List.of("retention.ms", "retention.bytes")) {
+            String limit = link.options().overrides().get(key);
+            if (limit != null
+                    && limit.equals(ours.get(key))
+                    && LinkedTopicChanges.keepsLess(limit.strip(), theirs.getOrDefault(key, ""))) {
+                findings.problem(
+                        KEEPS_LESS,
+                        topic,
+                        "records are deleted here that the source keeps, also after a promotion: topic="
+                                + topic
+                                + ", "
+                                + key
+                                + "="
+                                + limit
+                                + ", source="
+                                + theirs.get(key)
+                                + "; set another value with `varve topic alter`. What is deleted already comes back when the topic is deleted here and a link with --keep-at-least copies it again");
+            }
         }
     }
 
@@ -357,6 +398,12 @@ final class FollowedTopics {
                     Map<String, String> settings =
                             worked.computeIfAbsent(
                                     found.value(), theirs -> changes.settings(image, link, theirs));
+                    compareRetention(
+                            link,
+                            row.sourceTopic(),
+                            found.value(),
+                            ClusterMetadata.topicConfigs(image, row.sourceTopic()),
+                            findings);
                     if (LinkedTopicChanges.differs(image, row, settings)) {
                         wanted.put(id, settings);
                     }

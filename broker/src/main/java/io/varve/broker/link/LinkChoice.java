@@ -4,6 +4,7 @@ package io.varve.broker.link;
 import io.varve.manifest.metadata.LinkRow;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
@@ -17,8 +18,28 @@ final class LinkChoice {
 
     /// @throws java.util.regex.PatternSyntaxException a pattern is no regular expression
     LinkChoice(LinkRow.Options options) {
-        topics = options.topics().stream().map(Pattern::compile).toList();
-        groups = options.groups().stream().map(Pattern::compile).toList();
+        topics = compile(options.topics());
+        groups = compile(options.groups());
+    }
+
+    /// `a,b` also means each of its parts, unless the comma may belong to a regular expression.
+    private static List<Pattern> compile(List<String> patterns) {
+        return patterns.stream()
+                .flatMap(text ->
+                        text.matches("[^(\\[{\\\\]*,[^(\\[{\\\\]*")
+                                ? Stream.concat(
+                                        Stream.of(text),
+                                        Stream.of(text.split(",", -1))
+                                                .map(String::strip)
+                                                .filter(part -> part.matches("[^*+?].*")))
+                                : Stream.of(text))
+                .map(Pattern::compile)
+                .toList();
+    }
+
+    /// Whether only its underscores keep a topic from following.
+    boolean leavesOut(String name) {
+        return !Topic.isInternal(name) && matches(topics, name) && !hasTopic(name);
     }
 
     /// A name with two underscores in front belongs to the source's brokers, unless a pattern

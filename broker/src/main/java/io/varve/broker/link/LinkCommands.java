@@ -4,6 +4,7 @@ package io.varve.broker.link;
 import io.varve.broker.config.HostPort;
 import io.varve.broker.config.TopicConfigs;
 import io.varve.broker.metadata.LinkChanges;
+import io.varve.broker.metadata.LinkedTopicChanges;
 import io.varve.broker.security.Causes;
 import io.varve.manifest.metadata.LinkRow;
 import java.io.IOException;
@@ -122,6 +123,12 @@ public final class LinkCommands {
         Map<String, String> whole =
                 new TreeMap<>(Map.of("retention.ms", "-1", "retention.bytes", "-1"));
         whole.putAll(overrides);
+        String least = whole.remove(LinkedTopicChanges.RETENTION_MIN);
+        if (least != null
+                && (!least.matches("[1-9][0-9]{0,17}") || overrides.containsKey("retention.ms"))) {
+            throw invalid(
+                    "give either --keep-at-least, with a length of time, or --set retention.ms");
+        }
         LinkRefusal.check(parts.controller().linkedTopics().check(parts.metadata().image(), whole));
         return new LinkRow.Options(
                 options.topics(),

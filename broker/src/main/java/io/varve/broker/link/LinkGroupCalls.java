@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +32,7 @@ import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -39,6 +41,8 @@ import org.apache.kafka.common.requests.ListGroupsRequest;
 import org.apache.kafka.common.requests.ListGroupsResponse;
 import org.apache.kafka.common.requests.OffsetCommitRequest;
 import org.apache.kafka.common.requests.OffsetCommitResponse;
+import org.apache.kafka.common.requests.OffsetDeleteRequest;
+import org.apache.kafka.common.requests.OffsetDeleteResponse;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.requests.RequestContext;
@@ -92,6 +96,10 @@ public final class LinkGroupCalls {
                             .fetchOffsets(context, fetch.groups().getFirst(), false)
                             .thenApply(group ->
                                     new OffsetFetchResponse.Builder(group).build(FETCH_VERSION));
+            case OffsetDeleteRequest delete ->
+                    coordinator
+                            .deleteOffsets(context, delete.data(), BufferSupplier.NO_CACHING)
+                            .thenApply(OffsetDeleteResponse::new);
             case ListGroupsRequest list ->
                     coordinator.listGroups(context, list.data()).thenApply(ListGroupsResponse::new);
             default ->
@@ -238,5 +246,31 @@ public final class LinkGroupCalls {
                                 .filter(error -> error != Errors.NONE)
                                 .findFirst()
                                 .orElse(Errors.NONE));
+    }
+
+    /// A group that does not exist here has nothing to delete.
+    CompletableFuture<Void> delete(String group, Set<TopicPartition> partitions) {
+        var data = new OffsetDeleteRequestData().setGroupId(group);
+        partitions.stream()
+                .collect(Collectors.groupingBy(TopicPartition::topic))
+                .forEach((topic, own) ->
+                        data.topics()
+                                .add(
+                                        new OffsetDeleteRequestData.OffsetDeleteRequestTopic()
+                                                .setName(topic)
+                                                .setPartitions(
+                                                        own.stream()
+                                                                .map(each ->
+                                                                        new OffsetDeleteRequestData
+                                                                                        .OffsetDeleteRequestPartition()
+                                                                                .setPartitionIndex(
+                                                                                        each
+                                                                                                .partition()))
+                                                                .toList())));
+        return ask(group, new OffsetDeleteRequest.Builder(data).build())
+                .thenAccept(response ->
+                        response.errorCounts().keySet().stream()
+                                .filter(error -> error != Errors.GROUP_ID_NOT_FOUND)
+                                .forEach(Errors::maybeThrow));
     }
 }

@@ -22,7 +22,8 @@ public record LinkParts(
         ProgressCalls progress,
         LinkGroupCalls groups,
         PointMaker.TickSource ticks,
-        LongSupplier nanos) {
+        LongSupplier nanos,
+        boolean enforcesAcls) {
     LinkChanges links() {
         return new LinkChanges(controller);
     }

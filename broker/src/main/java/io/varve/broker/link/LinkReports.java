@@ -109,6 +109,10 @@ public record LinkReports(LinkParts parts, LinkCalls calls) {
             problems.addFirst(new Problem(KEY_MISSING, null, secrets.message()));
         }
         List<String> notes = new ArrayList<>(findings.notes());
+        if (link.options().acls() && !parts.enforcesAcls()) {
+            notes.addFirst(
+                    "the ACLs are copied but NOT enforced: this cluster has no authorizer, so every client may do everything; set authorizer.class.name");
+        }
         List<String> waitingFor =
                 new ArrayList<>(
                         rows.values().stream()

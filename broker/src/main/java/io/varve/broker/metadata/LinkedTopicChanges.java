@@ -10,6 +10,7 @@ import io.varve.manifest.metadata.LinkLeftovers;
 import io.varve.manifest.metadata.LinkRow;
 import io.varve.manifest.metadata.LinkedTopic;
 import io.varve.manifest.metadata.LinkedTopic.State;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +61,10 @@ public final class LinkedTopicChanges {
 
     private static final Set<String> SET_IF_COMPACTED =
             Set.of("delete.retention.ms", "min.compaction.lag.ms");
+
+    /// Among a link's overrides: topics keep their records for so many milliseconds, or as long as
+    /// the source if that is longer.
+    public static final String RETENTION_MIN = "retention.min.ms";
 
     private static final long DELETION_MS = 10_000;
 
@@ -145,6 +150,14 @@ public final class LinkedTopicChanges {
             settings.put("retention.bytes", "-1");
         }
         settings.putAll(link.options().overrides());
+        String least = settings.remove(RETENTION_MIN);
+        if (least != null) {
+            settings.put(
+                    "retention.bytes",
+                    link.options().overrides().getOrDefault("retention.bytes", "-1"));
+            settings.computeIfPresent(
+                    "retention.ms", (_, theirs) -> keepsLess(theirs, least) ? least : theirs);
+        }
         // A value that only the source knows, such as a codec, must not keep the topic away.
         if (check(image, settings).isFailure()) {
             settings.entrySet()
@@ -153,6 +166,14 @@ public final class LinkedTopicChanges {
             DELETE_NOTHING.forEach(settings::putIfAbsent);
         }
         return settings;
+    }
+
+    /// Compares two limits of retention, in milliseconds or bytes. A negative one keeps everything.
+    public static boolean keepsLess(String limit, String other) {
+        return limit.matches("[0-9]{1,19}")
+                && (other.startsWith("-")
+                        || (other.matches("[0-9]{1,19}")
+                                && new BigInteger(limit).compareTo(new BigInteger(other)) < 0));
     }
 
     private String acceptable(String key, String text) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.metadata;
 
+import io.varve.manifest.PartitionId;
 import io.varve.manifest.metadata.RestoreOutcomes;
 import io.varve.manifest.metadata.RestoredRow;
 import java.util.ArrayList;
@@ -58,6 +59,17 @@ final class RestorePlans {
             topic.from()
                     .ifPresent(from ->
                             records.add(RestoredRow.descent(image.configs(), topic.id(), from)));
+            if (image.topics().getTopic(topic.name()) != null) {
+                records.add(RestoredRow.replacement(topic.id(), nowMs));
+            }
+            topic.shareStarts()
+                    .forEach((group, offsets) ->
+                            offsets.forEach((number, offset) ->
+                                    records.add(
+                                            RestoredRow.shareStart(
+                                                    new PartitionId(topic.id(), number),
+                                                    group,
+                                                    offset))));
             results.addAll(step.result());
         }
         all.addAll(results);

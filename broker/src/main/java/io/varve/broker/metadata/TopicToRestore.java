@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.metadata;
 
+import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -26,6 +27,7 @@ import org.apache.kafka.common.Uuid;
 /// @param replicationFactor -1: the broker's default
 /// @param partitions how each one opens, by number
 /// @param from the topic that it is restored from, as `fromTopicId`; older versions name none
+/// @param shareStarts where share groups begin, by group and partition
 public record TopicToRestore(
         String name,
         Uuid id,
@@ -34,8 +36,11 @@ public record TopicToRestore(
         Map<String, String> configs,
         List<RestoredRow> partitions,
         Optional<RetentionGuard> guard,
-        Optional<Uuid> from) {
+        Optional<Uuid> from,
+        Map<String, Map<Integer, Long>> shareStarts) {
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final TypeReference<Map<String, Map<Integer, Long>>> SHARE_STARTS =
+            new TypeReference<>() {};
 
     public TopicToRestore {
         configs = java.util.Collections.unmodifiableMap(new TreeMap<>(configs));
@@ -54,7 +59,16 @@ public record TopicToRestore(
             Map<String, String> configs,
             List<RestoredRow> partitions,
             Optional<RetentionGuard> guard) {
-        this(name, id, generation, replicationFactor, configs, partitions, guard, Optional.empty());
+        this(
+                name,
+                id,
+                generation,
+                replicationFactor,
+                configs,
+                partitions,
+                guard,
+                Optional.empty(),
+                Map.of());
     }
 
     NewTopic asNewTopic() {
@@ -78,6 +92,9 @@ public record TopicToRestore(
         partitions.forEach(row -> rows.add(row.toLine()));
         guard.ifPresent(known -> node.put("retentionGuard", known.toLine()));
         from.ifPresent(known -> node.put("fromTopicId", known.toString()));
+        if (!shareStarts.isEmpty()) {
+            node.set("shareStarts", JSON.valueToTree(shareStarts));
+        }
         return node;
     }
 
@@ -113,6 +130,9 @@ public record TopicToRestore(
                 partitions,
                 Optional.ofNullable(node.path("retentionGuard").textValue())
                         .map(RetentionGuard::fromLine),
-                Optional.ofNullable(node.path("fromTopicId").textValue()).map(Uuid::fromString));
+                Optional.ofNullable(node.path("fromTopicId").textValue()).map(Uuid::fromString),
+                node.has("shareStarts")
+                        ? JSON.convertValue(node.get("shareStarts"), SHARE_STARTS)
+                        : Map.of());
     }
 }

@@ -5,7 +5,6 @@ import io.varve.broker.cluster.BrokerExit;
 import io.varve.broker.config.BrokerConfig;
 import io.varve.broker.memory.MemoryBudget;
 import io.varve.broker.metrics.BrokerMetrics;
-import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -26,11 +25,11 @@ final class Basics {
     final Surroundings surroundings;
     final int nodeId;
     final MemoryBudget memory;
-    final InstantSource clock = InstantSource.system();
+    final SteadyClock clock;
     final ExecutorService background = Executors.newVirtualThreadPerTaskExecutor();
-    final BrokerMetrics metrics = new BrokerMetrics(clock);
-    final BackgroundLoops loops = new BackgroundLoops(clock);
-    final DelayTimer timer = new DelayTimer(loops.record("timer"));
+    final BrokerMetrics metrics;
+    final BackgroundLoops loops;
+    final DelayTimer timer;
     final CountDownLatch ready = new CountDownLatch(1);
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
@@ -39,6 +38,10 @@ final class Basics {
         this.version = version;
         this.exit = exit;
         this.surroundings = surroundings;
+        clock = new SteadyClock(surroundings.clock(), System::nanoTime);
+        metrics = new BrokerMetrics(clock);
+        loops = new BackgroundLoops(clock);
+        timer = new DelayTimer(loops.record("timer"));
         nodeId = config.node().nodeId();
         memory = MemoryBudget.ofThisProcess(config.network().queuedBytesMax());
         opened.push(background::shutdownNow);

@@ -30,6 +30,7 @@ public final class Broker implements AutoCloseable {
             List.of(
                     ControllerService::new,
                     BucketService::new,
+                    ClockService::new,
                     CredentialsService::new,
                     ClientService::new,
                     StatusService::new,

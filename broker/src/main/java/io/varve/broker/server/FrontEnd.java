@@ -226,6 +226,7 @@ final class FrontEnd {
                 control.archiveWaits,
                 producerIds,
                 coordinators.groups().service(),
+                coordinators.groups(),
                 coordinators.transactions(),
                 coordinators.shares(),
                 ClientQuotas.timed(basics.background),

@@ -58,7 +58,8 @@ final class LinkService implements Service {
                         control.linkProgress,
                         groups,
                         () -> control.ticks.takeNow(TICK_LIMIT),
-                        System::nanoTime);
+                        System::nanoTime,
+                        broker.front().authorizer.isPresent());
         jobs = new LinkJobs(parts);
         if (basics.surroundings.isCopy()) {
             jobs.close();

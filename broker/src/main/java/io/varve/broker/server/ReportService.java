@@ -126,7 +126,8 @@ final class ReportService implements Service {
                         .toList(),
                 rehearsalFailedAt(image),
                 parts.control().linkTroubles,
-                storage.diverged.problems());
+                storage.diverged.problems(),
+                basics.clock.recentJump().orElse(null));
     }
 
     /// An older version has left only the row of the schedule.

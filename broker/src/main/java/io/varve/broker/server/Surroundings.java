@@ -8,6 +8,7 @@ import io.varve.objectstore.ObjectStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -19,17 +20,26 @@ import java.util.function.UnaryOperator;
 /// @param program starts scheduled rehearsals; empty where the broker is embedded
 /// @param console makes the pages and the API over the operations; they live in modules above
 /// @param isCopy whether the bucket is a rehearsal's copy of another cluster's
+/// @param clock the machine's
 record Surroundings(
         UnaryOperator<ObjectStore> bucket,
         Disks disks,
         Loggers loggers,
         Optional<OwnProgram> program,
         Function<BrokerAccess, Service> console,
-        boolean isCopy) {
+        boolean isCopy,
+        InstantSource clock) {
     static final Function<BrokerAccess, Service> NO_CONSOLE = _ -> new Service() {};
 
     Surroundings(UnaryOperator<ObjectStore> bucket, Disks disks) {
-        this(bucket, disks, Loggers.none(), Optional.empty(), NO_CONSOLE, false);
+        this(
+                bucket,
+                disks,
+                Loggers.none(),
+                Optional.empty(),
+                NO_CONSOLE,
+                false,
+                InstantSource.system());
     }
 
     /// The disk that holds a directory.
@@ -43,7 +53,13 @@ record Surroundings(
 
     static Surroundings ofCopy(ObjectStore copy) {
         return new Surroundings(
-                _ -> copy, real().disks(), Loggers.none(), Optional.empty(), NO_CONSOLE, true);
+                _ -> copy,
+                real().disks(),
+                Loggers.none(),
+                Optional.empty(),
+                NO_CONSOLE,
+                true,
+                InstantSource.system());
     }
 
     static Surroundings real(
@@ -56,6 +72,7 @@ record Surroundings(
                 loggers,
                 program,
                 console,
-                false);
+                false,
+                InstantSource.system());
     }
 }

@@ -63,6 +63,7 @@ public final class ShareGroups implements AutoCloseable {
         parts = new ShareParts(persister, ends, configs);
         partitions =
                 new SharePartitions(
+                        ports.metadata(),
                         configs,
                         new ShareGroupConfig(config.coordinators()),
                         persister,

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.share;
 
+import io.varve.broker.metadata.ClusterMetadata;
 import io.varve.broker.read.FetchWaiters;
 import io.varve.broker.state.PartitionView;
 import io.varve.manifest.PartitionId;
+import io.varve.manifest.metadata.RestoredRow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The partitions that members of share groups fetch from this broker. Thread-safe; nothing blocks.
 public final class SharePartitions {
+    private final ClusterMetadata metadata;
     private final GroupConfigManager groups;
     private final ShareGroupConfig defaults;
     private final ShareStore store;
@@ -42,11 +45,13 @@ public final class SharePartitions {
     /// @param groups configs of single groups
     /// @param waiters for fetches that find nothing; told of every shard
     SharePartitions(
+            ClusterMetadata metadata,
             GroupConfigManager groups,
             ShareGroupConfig defaults,
             ShareStore store,
             ShareClock clock,
             FetchWaiters waiters) {
+        this.metadata = metadata;
         this.groups = groups;
         this.defaults = defaults;
         this.store = store;
@@ -113,10 +118,15 @@ public final class SharePartitions {
             return known;
         }
         opened.load(() ->
-                firstOffset.apply(
-                        groups.groupConfig(group)
-                                .map(GroupConfig::shareAutoOffsetReset)
-                                .orElseGet(GroupConfig::defaultShareAutoOffsetReset)));
+                RestoredRow.shareStart(metadata.image().configs(), view.id(), group)
+                        .map(CompletableFuture::completedFuture)
+                        .orElseGet(() ->
+                                firstOffset.apply(
+                                        groups.groupConfig(group)
+                                                .map(GroupConfig::shareAutoOffsetReset)
+                                                .orElseGet(
+                                                        GroupConfig
+                                                                ::defaultShareAutoOffsetReset))));
         return opened;
     }
 

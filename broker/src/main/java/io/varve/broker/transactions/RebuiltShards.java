@@ -3,12 +3,13 @@ package io.varve.broker.transactions;
 
 import io.varve.broker.metadata.ClusterMetadata;
 import io.varve.manifest.metadata.RebuiltPartition;
+import io.varve.manifest.metadata.RestoredRow;
 import io.varve.manifest.metadata.ShardRebuild;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 
-/// What rebuilds of shards mean for transactions, as the metadata says (decision 0043).
+/// What rebuilds of shards (decision 0043) and restores in place mean for transactions.
 /// Thread-safe.
 record RebuiltShards(ClusterMetadata metadata) {
     /// Below this offset, a partition of `__transaction_state` has records whose successors may be
@@ -25,10 +26,18 @@ record RebuiltShards(ClusterMetadata metadata) {
                 && transaction.partitions().stream()
                         .anyMatch(partition ->
                                 isClosed(partition)
+                                        || wasReplaced(partition, transaction)
                                         || rebuilt(partition)
                                                 .filter(row ->
                                                         transaction.startMs() <= row.timeMs())
                                                 .isPresent());
+    }
+
+    private boolean wasReplaced(TopicPartition partition, Transaction transaction) {
+        return metadata.topic(partition.topic())
+                .flatMap(topic -> RestoredRow.replacedAtMs(metadata.image().configs(), topic.id()))
+                .filter(timeMs -> transaction.startMs() <= timeMs)
+                .isPresent();
     }
 
     private boolean isClosed(TopicPartition partition) {

@@ -42,6 +42,7 @@ final class FrameBuilder {
 
     private final Leading leading;
     private final long timeMs;
+    private final long appendTimeMs;
     private final ByteBuffer body;
     private final List<Slice> slices = new ArrayList<>();
     private final List<Frame.Placed> placed = new ArrayList<>();
@@ -52,9 +53,11 @@ final class FrameBuilder {
 
     /// @param timeMs the leader's time, not below that of the last frame
     /// @param requests that go into the frame together
-    FrameBuilder(Leading leading, long timeMs, List<Pending> requests) {
+    /// @param appendTimeMs for topics with LogAppendTime
+    FrameBuilder(Leading leading, long timeMs, long appendTimeMs, List<Pending> requests) {
         this.leading = leading;
         this.timeMs = timeMs;
+        this.appendTimeMs = appendTimeMs;
         int bytes = 0;
         for (Pending request : requests) {
             bytes += request instanceof Pending.Append ? request.sizeInBytes() : 0;
@@ -259,7 +262,7 @@ final class FrameBuilder {
         }
         OptionalLong logAppendTimeMs =
                 append.request().rules().timestampType() == TimestampType.LOG_APPEND_TIME
-                        ? OptionalLong.of(timeMs)
+                        ? OptionalLong.of(appendTimeMs)
                         : OptionalLong.empty();
         placed.add(new Frame.Placed(append, base, end, logAppendTimeMs, partition.replica()));
     }
@@ -272,7 +275,7 @@ final class FrameBuilder {
         header.setBaseOffset(baseOffset);
         header.setPartitionLeaderEpoch(epoch);
         if (append.request().rules().timestampType() == TimestampType.LOG_APPEND_TIME) {
-            header.setMaxTimestamp(TimestampType.LOG_APPEND_TIME, timeMs);
+            header.setMaxTimestamp(TimestampType.LOG_APPEND_TIME, appendTimeMs);
         } else {
             header.setMaxTimestamp(TimestampType.CREATE_TIME, batch.maxTimestampMs());
         }

@@ -51,6 +51,9 @@ import org.slf4j.LoggerFactory;
 public final class ShardWriter implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ShardWriter.class);
 
+    /// LogAppendTime does not go back, unless an earlier clock was further ahead than this.
+    private static final long CLOCK_SKEW_MAX_MS = 2_000;
+
     /// How often time limits and the role are looked at when nothing else happens.
     static final long TICK_MS = 100;
 
@@ -703,8 +706,11 @@ public final class ShardWriter implements Runnable {
     private Frame buildFrame(Leading current) {
         List<Pending> requests = FrameBuilder.take(waiting, limits);
         requests.forEach(this::tookOut);
-        lastFrameTimeMs = Math.max(lastFrameTimeMs, clock.millis());
-        return new FrameBuilder(current, lastFrameTimeMs, requests).build(nanos.getAsLong());
+        long nowMs = clock.millis();
+        lastFrameTimeMs = Math.max(lastFrameTimeMs, nowMs);
+        long appendTimeMs = lastFrameTimeMs - nowMs > CLOCK_SKEW_MAX_MS ? nowMs : lastFrameTimeMs;
+        return new FrameBuilder(current, lastFrameTimeMs, appendTimeMs, requests)
+                .build(nanos.getAsLong());
     }
 
     /// A frame on its way. It is in flight before any disk has it, so whoever flushes or applies it

@@ -279,6 +279,7 @@ final class MemoryCluster implements ClusterView, ClusterChanges, ConfigViews, A
                 new ManualArchiveAcks(),
                 new ProducerIds(this::producerIdBlock),
                 groups.service,
+                groups,
                 transactions,
                 shares,
                 workers,

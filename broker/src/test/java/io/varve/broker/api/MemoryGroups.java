@@ -2,6 +2,7 @@
 package io.varve.broker.api;
 
 import com.yammer.metrics.core.MetricsRegistry;
+import io.varve.broker.coordinator.GroupResets;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.concurrent.Executors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -37,7 +39,7 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 
 /// Kafka's group coordinator over a log in memory that commits at once.
-final class MemoryGroups implements AutoCloseable {
+final class MemoryGroups implements GroupResets, AutoCloseable {
     static final int PARTITIONS = 2;
 
     private final MemoryCoordinatorLog log = new MemoryCoordinatorLog();
@@ -77,6 +79,16 @@ final class MemoryGroups implements AutoCloseable {
         for (int i = 0; i < PARTITIONS; i++) {
             service.onElection(i, 0);
         }
+    }
+
+    @Override
+    public CompletableFuture<Void> reset(OffsetCommitRequestData commit) {
+        return CompletableFuture.failedFuture(Errors.UNKNOWN_MEMBER_ID.exception());
+    }
+
+    @Override
+    public boolean isRecent(String group) {
+        return false;
     }
 
     @Override

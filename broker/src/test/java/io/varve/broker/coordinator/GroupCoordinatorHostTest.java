@@ -27,6 +27,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -37,6 +38,8 @@ import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.metadata.FeatureLevelRecord;
 import org.apache.kafka.common.metadata.PartitionRecord;
@@ -135,6 +138,78 @@ class GroupCoordinatorHostTest {
         awaitServed(host, true);
         assertThat(fetch(host)).isEqualTo(7);
         assertThat(commit(host, member, 8)).as("the member is still known").isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void resetsInQuickSuccessionRemoveTheMembersAndTheLastOneCounts() throws Exception {
+        GroupCoordinatorHost host = started(Optional.empty());
+        String member = join(host);
+
+        for (int offset = 100; offset > 0; offset--) {
+            get(host.reset(resetTo(offset)));
+        }
+        awaitServed(host, true);
+
+        Awaitility.await().ignoreExceptions().until(() -> fetch(host) == 1);
+        Awaitility.await().until(() -> commit(host, member, 200) == Errors.UNKNOWN_MEMBER_ID);
+    }
+
+    @Test
+    void aMemberOfAStreamsGroupIsRemovedAndJoinsAgain() throws Exception {
+        GroupCoordinatorHost host = started(Optional.empty());
+        var join =
+                new StreamsGroupHeartbeatRequestData()
+                        .setGroupId(GROUP)
+                        .setMemberId("m")
+                        .setProcessId("p")
+                        .setRebalanceTimeoutMs(10_000)
+                        .setActiveTasks(List.of())
+                        .setStandbyTasks(List.of())
+                        .setWarmupTasks(List.of())
+                        .setTopology(
+                                new StreamsGroupHeartbeatRequestData.Topology()
+                                        .setSubtopologies(
+                                                List.of(
+                                                        new StreamsGroupHeartbeatRequestData
+                                                                        .Subtopology()
+                                                                .setSubtopologyId("0")
+                                                                .setSourceTopics(
+                                                                        List.of("orders")))));
+        Function<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> ask =
+                request ->
+                        host.service()
+                                .streamsGroupHeartbeat(
+                                        context(ApiKeys.STREAMS_GROUP_HEARTBEAT), request)
+                                .join()
+                                .data();
+        int epoch = ask.apply(join).memberEpoch();
+
+        get(host.reset(resetTo(3)));
+
+        var beat =
+                new StreamsGroupHeartbeatRequestData()
+                        .setGroupId(GROUP)
+                        .setMemberId("m")
+                        .setMemberEpoch(epoch);
+        Awaitility.await()
+                .until(() -> ask.apply(beat).errorCode() == Errors.UNKNOWN_MEMBER_ID.code());
+        assertThat(ask.apply(join).memberEpoch()).isPositive();
+        assertThat(fetch(host)).isEqualTo(3);
+    }
+
+    private static OffsetCommitRequestData resetTo(long offset) {
+        var partition =
+                new OffsetCommitRequestData.OffsetCommitRequestPartition()
+                        .setCommittedOffset(offset)
+                        .setCommittedMetadata(GroupResets.SET);
+        return new OffsetCommitRequestData()
+                .setGroupId(GROUP)
+                .setTopics(
+                        List.of(
+                                new OffsetCommitRequestData.OffsetCommitRequestTopic()
+                                        .setName("orders")
+                                        .setTopicId(ORDERS)
+                                        .setPartitions(List.of(partition))));
     }
 
     @Test
@@ -262,7 +337,8 @@ class GroupCoordinatorHostTest {
         GroupCoordinatorHost again = started(Optional.of(cut(partition, restoredEnd)));
         assertThat(fetch(again)).isEqualTo(60);
         assertThat(log.appends()).as("a second start corrects nothing").isEqualTo(appends);
-        commit(again, member, 65);
+        assertThat(commit(again, member, 101)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+        again.reset(resetTo(65)).get();
         again.close();
 
         log.lead(70_002);

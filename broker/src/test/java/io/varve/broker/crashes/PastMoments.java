@@ -114,6 +114,11 @@ final class PastMoments {
         Instant time =
                 begun.plusMillis(
                         random.nextLong(Duration.between(begun, ticks.lastKey()).toMillis() + 1));
+        // The bucket must have the next tick. After a long stall, that ends the time's window.
+        Instant next = ticks.higherKey(time);
+        if (next != null && next.isAfter(time.plus(window))) {
+            time = next;
+        }
         return at(
                 time,
                 time.plusMillis(
@@ -131,7 +136,13 @@ final class PastMoments {
         // A whole millisecond may be the name of a tick that was not complete yet.
         Instant time = wanted.plusNanos(1);
         int position = ticks.floorEntry(time).getValue().position();
-        int left = Math.max(position, positionAt(later.bucket(), lostAt));
+        // A time after all that the bucket has would mean its newest state, so the next tick is in
+        // it.
+        var next = ticks.higherEntry(time);
+        int left =
+                Math.max(
+                        next == null ? position : next.getValue().position(),
+                        positionAt(later.bucket(), lostAt));
         // The next life has another key.
         Life opened =
                 left <= life.bucket().size()

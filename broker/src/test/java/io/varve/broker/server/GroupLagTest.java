@@ -129,6 +129,30 @@ final class GroupLagTest {
     }
 
     @Test
+    void anOldTransactionIsUnreadUntilItIsAborted() throws Exception {
+        running.createTopic("aborted", Map.of());
+        try (var producer = producer(Map.of("transactional.id", "a"))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(
+                            new ProducerRecord<>(
+                                    "aborted",
+                                    0,
+                                    System.currentTimeMillis() - 3 * HOUR_MS,
+                                    "k",
+                                    "v"))
+                    .get();
+            commit("waiting", "aborted", 0);
+            assertThat(lag("waiting").path("timeMs").asLong()).isGreaterThanOrEqualTo(3 * HOUR_MS);
+
+            producer.abortTransaction();
+        }
+
+        await().untilAsserted(
+                        () -> assertThat(lag("waiting").path("timeMs").asText()).isEqualTo("0"));
+    }
+
+    @Test
     void aRecordInTheBucketIsReadOnce() throws Exception {
         running.createTopic("cold", Map.of("local.retention.ms", "1"));
         long nowMs = produceHourly("cold");

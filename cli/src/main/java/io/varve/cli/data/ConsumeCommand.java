@@ -204,7 +204,7 @@ public final class ConsumeCommand implements Callable<Integer> {
                 print(record, separator);
                 shown.put(
                         new TopicPartition(record.topic(), record.partition()),
-                        new OffsetAndMetadata(record.offset() + 1));
+                        new OffsetAndMetadata(record.offset() + 1, record.leaderEpoch(), ""));
                 printed++;
             }
             if (shown.isEmpty()) {

@@ -58,7 +58,14 @@ final class Lanes {
                 case IOException failure -> throw failure;
                 case RecoveryException failure -> throw failure;
                 case RuntimeException failure -> throw failure;
-                case null, default -> throw new IllegalStateException("export failed", e);
+                case OutOfMemoryError failure ->
+                        throw new CommandFailure(
+                                "the export ran out of memory: "
+                                        + failure.getMessage()
+                                        + "; run it again with a larger heap, such as VARVE_JVM_OPTS=-Xmx2g",
+                                failure);
+                case null, default ->
+                        throw new CommandFailure("the export failed: " + e.getCause(), e);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -13,6 +13,7 @@ import io.varve.recovery.tables.TableFormat;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,11 +22,13 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.regex.Matcher;
@@ -51,6 +54,9 @@ final class ParquetExport {
     /// Of records before compression. It also bounds a row group of records that differ much in
     /// size.
     private static final long FILE_BYTES = 64 << 20;
+
+    /// The rest of a name takes up to 64 characters.
+    private static final int LABEL_CHARS_MAX = 190;
 
     /// The end of the year 9999.
     private static final long TIME_MAX_MS = 253_402_300_799_999L;
@@ -87,12 +93,24 @@ final class ParquetExport {
             return String.format(
                     Locale.ROOT,
                     "%s-%d-%019d-%019d-%d.parquet",
-                    topic,
+                    labelOf(topic),
                     partition,
                     baseOffset,
                     endOffset,
                     records);
         }
+    }
+
+    /// How a topic's files begin. Readers pass over names that begin with `_` or `.`, and a name
+    /// has 255 bytes at most. No topic has an `@`.
+    private static String labelOf(String topic) {
+        String label =
+                topic.length() <= LABEL_CHARS_MAX
+                        ? topic
+                        : topic.substring(0, LABEL_CHARS_MAX - 40)
+                                + "@"
+                                + UUID.nameUUIDFromBytes(topic.getBytes(StandardCharsets.UTF_8));
+        return topic.startsWith("_") || topic.startsWith(".") ? "@" + label : label;
     }
 
     /// Offsets of a partition that no file holds.
@@ -216,11 +234,17 @@ final class ParquetExport {
 
     /// @throws CommandFailure the folder has a Parquet file that is not of this export
     private List<Part> parts() throws IOException, CommandFailure {
+        Map<String, String> topics = new HashMap<>();
+        for (String topic : cuts.keySet()) {
+            topics.put(labelOf(topic), topic);
+            topics.put(topic, topic); // as earlier versions named files
+        }
         List<Part> parts = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*.parquet")) {
             for (Path file : files) {
                 Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
-                if (!name.matches() || !cuts.containsKey(name.group(1))) {
+                String topic = name.matches() ? topics.get(name.group(1)) : null;
+                if (topic == null) {
                     throw new CommandFailure(
                             "the folder has a Parquet file that is not of this export: file="
                                     + file
@@ -228,7 +252,7 @@ final class ParquetExport {
                 }
                 parts.add(
                         new Part(
-                                name.group(1),
+                                topic,
                                 Integer.parseInt(name.group(2)),
                                 Long.parseLong(name.group(3)),
                                 Long.parseLong(name.group(4)),
@@ -253,7 +277,12 @@ final class ParquetExport {
                 // A killed run left this file at the same offset, if any.
                 Path file =
                         folder.resolve(
-                                topic.name() + "-" + range.partition() + "-" + base + UNFINISHED);
+                                labelOf(topic.name())
+                                        + "-"
+                                        + range.partition()
+                                        + "-"
+                                        + base
+                                        + UNFINISHED);
                 Files.deleteIfExists(file);
                 long rows = 0;
                 try (TableFormat.Writer writer = format.create(file, COLUMNS)) {

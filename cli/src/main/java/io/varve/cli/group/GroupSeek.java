@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
 /// `varve group seek`
 @Command(
         name = "seek",
-        description = "Sets where a group goes on reading. Stop its members first.",
+        description = "Sets where a group goes on reading. Its members join again and go on there.",
         modelTransformer = OptionalBucket.class,
         footer = {
             "",
@@ -161,7 +161,16 @@ final class GroupSeek implements Callable<Integer> {
                         : to != null ? "to " + to : "with a shift of " + shift;
         boolean granted =
                 confirmation.granted(
-                        output, "set " + rows.size() + " offsets of group " + name + " " + where);
+                        output,
+                        "set "
+                                + rows.size()
+                                + " offsets of group "
+                                + name
+                                + " "
+                                + where
+                                + (plan.active()
+                                        ? "; its members are removed, and join again"
+                                        : ""));
         if (granted) {
             seeks.apply(plan);
         }

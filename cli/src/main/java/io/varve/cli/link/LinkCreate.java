@@ -3,12 +3,15 @@ package io.varve.cli.link;
 
 import io.varve.admin.CommandFailure;
 import io.varve.admin.links.Links;
+import io.varve.admin.recovery.RestorePoints;
 import io.varve.broker.http.LinkRoutes;
 import io.varve.broker.link.LinkStatus;
+import io.varve.broker.metadata.LinkedTopicChanges;
 import io.varve.cli.shell.ClusterAccess;
 import io.varve.cli.shell.ExitCode;
 import io.varve.cli.shell.Output;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,7 +33,7 @@ import picocli.CommandLine.Parameters;
             "Linked topics are read-only until they are promoted. docs/migration.md has the steps and the rights that the link needs.",
             "Examples:",
             "  varve link create prod --from kafka-1:9092 --from-config client.properties",
-            "  varve link create backup --from kafka-1:9092 --topic 'orders.*' --set retention.ms=-1"
+            "  varve link create backup --from kafka-1:9092 --topic 'orders.*' --keep-at-least 365d"
         })
 final class LinkCreate implements Callable<Integer> {
     @Mixin private final Output output = new Output();
@@ -82,8 +85,23 @@ final class LinkCreate implements Callable<Integer> {
             description = "a topic setting that counts instead of the source's; may be repeated")
     private Map<String, String> overrides = new LinkedHashMap<>();
 
+    @Option(
+            names = "--keep-at-least",
+            paramLabel = "TIME",
+            description =
+                    "for a backup: keep records so long, such as 365d, or as long as the source if that is longer")
+    private @Nullable String keepAtLeast;
+
     @Override
     public Integer call() throws CommandFailure {
+        if (keepAtLeast != null) {
+            Duration least = RestorePoints.lifetime("--keep-at-least", keepAtLeast);
+            if (least == null) {
+                throw new CommandFailure(
+                        "to keep all records, give --set retention.ms=-1 instead of --keep-at-least");
+            }
+            overrides.put(LinkedTopicChanges.RETENTION_MIN, String.valueOf(least.toMillis()));
+        }
         Map<String, String> settings =
                 fromConfig == null ? Map.of() : LinkText.settings(fromConfig, output);
         LinkStatus link =
@@ -102,9 +120,9 @@ final class LinkCreate implements Callable<Integer> {
                 link,
                 "created "
                         + LinkText.status(link)
-                        + (overrides.containsKey("retention.ms")
+                        + (overrides.containsKey("retention.ms") || keepAtLeast != null
                                 ? ""
-                                : "note: retention follows the source's, so records expire here too; a backup needs a longer retention.ms\n"));
+                                : "note: retention follows the source's, so records expire here too; a backup needs --keep-at-least\n"));
         return ExitCode.DONE;
     }
 }

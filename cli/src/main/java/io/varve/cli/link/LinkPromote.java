@@ -127,7 +127,7 @@ final class LinkPromote implements Callable<Integer> {
                                         force
                                                 || problem.kind()
                                                         .matches(
-                                                                "records-expired|(settings|acls)-not-followed"))
+                                                                "records-expired|keeps-less|(settings|acls)-not-followed"))
                                 .map(LinkStatus.Problem::message),
                         link.notes().stream())
                 .toList();

@@ -266,7 +266,7 @@ final class ClientTrials {
         return Optional.ofNullable(atEnd);
     }
 
-    /// The consumer does not join: the group's restored members would have to time out first.
+    /// The consumer does not join: it would be given other partitions than the one that is tried.
     private void resumeGroup(ClusterView view) throws IOException, CommandFailure {
         Place place = placeToResume().orElse(null);
         if (place == null) {

@@ -17,6 +17,7 @@ import io.varve.recovery.restore.RecoveryPlan;
 import io.varve.recovery.restore.RecoveryPlanner;
 import io.varve.recovery.restore.RestoredSettings;
 import io.varve.recovery.snapshot.Moment;
+import io.varve.recovery.snapshot.RestoreMoments;
 import io.varve.recovery.topic.TopicRequest;
 import io.varve.recovery.topic.TopicRestorePlan;
 import java.nio.file.Path;
@@ -95,7 +96,8 @@ final class RecoverPlan implements Callable<Integer> {
                                 store, planned.sources(), newFile, InstantSource.system()));
                 return plan.lost().isEmpty() ? ExitCode.DONE : ExitCode.BAD_NEWS;
             }
-            RecoveryPlan planned = RecoveryPlanner.plan(store, wanted, gap);
+            RecoveryPlan planned =
+                    RecoveryPlanner.plan(store, RestoreMoments.meantBy(store, wanted, gap), gap);
             PlanView plan = PlanView.of(bucket.url(), planned);
             RetentionText.printAfter(
                     output,

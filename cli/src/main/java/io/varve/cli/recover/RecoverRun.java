@@ -24,8 +24,7 @@ import io.varve.recovery.restore.RecoveryPlan;
 import io.varve.recovery.restore.RecoveryPlanner;
 import io.varve.recovery.restore.RecoveryReport;
 import io.varve.recovery.snapshot.BucketSurvey;
-import io.varve.recovery.snapshot.Moment;
-import io.varve.recovery.snapshot.TickFinder;
+import io.varve.recovery.snapshot.RestoreMoments;
 import io.varve.recovery.topic.TopicRequest;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -69,7 +68,7 @@ final class RecoverRun implements Callable<Integer> {
     @Option(
             names = "--force",
             description =
-                    "go on although a broker was alive a short time ago; a cluster that still runs is stopped for good. With --with-groups: go on although groups have members")
+                    "go on although a broker was alive a short time ago; a cluster that still runs is stopped for good")
     private boolean force;
 
     @Option(
@@ -123,10 +122,11 @@ final class RecoverRun implements Callable<Integer> {
         try (ObjectStore store = bucket.open()) {
             BucketSurvey survey;
             try (var names = BackgroundRead.start(() -> BucketSurvey.read(store))) {
-                if (options.moment() instanceof Moment.Past past) {
-                    // Found once, and refused before anybody is asked to stop a cluster.
-                    options = options.withMoment(new TickFinder(store).find(past));
-                }
+                // Found once, and refused before anybody is asked to stop a cluster.
+                options =
+                        options.withMoment(
+                                RestoreMoments.meantBy(
+                                        store, options.moment(), options.offsetGap()));
                 survey = names.await();
             }
             if (!confirmed(store, survey, options)) {
@@ -240,7 +240,9 @@ final class RecoverRun implements Callable<Integer> {
                 + ", lowered group offsets="
                 + plan.lowered().size()
                 + ", lost="
-                + plan.lost().size();
+                + plan.lost().size()
+                + "; "
+                + RecoveryPlan.READERS_WITHOUT_GROUP;
     }
 
     private RecoveryOptions options() throws CommandFailure {

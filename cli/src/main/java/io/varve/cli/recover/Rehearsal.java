@@ -27,7 +27,7 @@ import io.varve.recovery.restore.RecoveryPlan;
 import io.varve.recovery.restore.RecoveryRun;
 import io.varve.recovery.restore.RestoredSettings;
 import io.varve.recovery.snapshot.Moment;
-import io.varve.recovery.snapshot.TickFinder;
+import io.varve.recovery.snapshot.RestoreMoments;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -162,7 +162,7 @@ final class Rehearsal {
             throws ObjectStoreException, RecoveryException {
         Moment moment =
                 order.moment() instanceof Moment.Past past
-                        ? new TickFinder(copy.store()).find(past)
+                        ? RestoreMoments.find(copy.store(), past)
                         : order.moment();
         // The cluster's signs of life are in the copy, but none of its brokers can see the claim.
         RecoveryOptions options =

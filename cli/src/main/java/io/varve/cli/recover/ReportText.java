@@ -11,6 +11,7 @@ import io.varve.admin.recovery.RunView;
 import io.varve.admin.recovery.TopicRunView;
 import io.varve.broker.http.TopicRestoreView;
 import io.varve.cli.shell.Table;
+import io.varve.recovery.restore.RecoveryPlan;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ final class ReportText {
         text.append('\n').append(shards(plan.shards()));
         text.append("\ngroups: ").append(plan.groups().size()).append('\n');
         text.append(lowered(plan.lowered())).append(recommended(plan));
+        text.append(RecoveryPlan.READERS_WITHOUT_GROUP).append('\n');
         text.append(lost(plan.lost(), plan.notes(), plan.cut()))
                 .append(plan.cut() == null ? plan.rpo().text() : plan.cut().text())
                 .append(notes(plan.notes()));

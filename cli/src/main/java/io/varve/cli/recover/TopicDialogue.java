@@ -34,7 +34,7 @@ record TopicDialogue(Output output, ClusterAccess cluster, Confirmation confirma
         output.print(done.result(), ReportText.run(done.result()));
         if (done.canContinue()) {
             say(
-                    "stop the members and repeat this command within an hour: it then only sets the offsets, of all these groups");
+                    "a broker of an earlier version cannot remove members: stop them and repeat this command within an hour: it then only sets the offsets, of all these groups");
         }
         return done.whole() ? ExitCode.DONE : ExitCode.BAD_NEWS;
     }

@@ -65,7 +65,8 @@ record TopicPlanView(
         List<GroupOffset> groups = new ArrayList<>();
         plan.items()
                 .forEach(item ->
-                        item.groups()
+                        item.readers()
+                                .groups()
                                 .forEach((group, offsets) ->
                                         offsets.forEach((number, offset) ->
                                                 groups.add(

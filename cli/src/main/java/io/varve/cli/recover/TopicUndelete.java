@@ -53,9 +53,7 @@ public final class TopicUndelete implements Callable<Integer> {
 
     @Mixin private final Confirmation confirmation = new Confirmation();
 
-    @Option(
-            names = "--force",
-            description = "with --with-groups: go on although groups have members")
+    @Option(names = "--force", hidden = true)
     private boolean force;
 
     @Option(

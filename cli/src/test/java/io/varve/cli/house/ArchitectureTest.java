@@ -176,10 +176,19 @@ class ArchitectureTest {
 
     @Test
     void caffeineIsKnownWhereThingsAreCached() {
-        onlyIn(
-                "com.github.benmanes.caffeine..",
-                "io.varve.broker.cold..",
-                "one cache, with one bound: ask the cold tier");
+        // These two remember names of groups for a short time, and hold no records.
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.varve.broker.cold..")
+                .and()
+                .doNotHaveSimpleName("RemovedMembers")
+                .and()
+                .doNotHaveSimpleName("GroupCorrections")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("com.github.benmanes.caffeine..")
+                .because("records have one cache, with one bound: ask the cold tier")
+                .check(varve);
     }
 
     @Test

@@ -44,6 +44,8 @@ class TidyTest {
                     "says what that thread does",
                     "ColdReaderTest.java",
                     "says what a read from the bucket gives",
+                    "GroupCoordinatorHostTest.java",
+                    "says what the coordinator knows after each kind of load",
                     "MemoryCluster.java",
                     "is all that the handlers of requests see of a broker, in memory");
 

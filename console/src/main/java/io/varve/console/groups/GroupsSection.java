@@ -74,7 +74,7 @@ public final class GroupsSection {
                                 "/api/v1/groups/seek",
                                 visit -> SeekPage.apply(visit, visit.body(SeekPlan.class)))
                         .describe(
-                                "Set exactly the offsets of a plan; 409 if the group has members, or anything has changed since",
+                                "Set exactly the offsets of a plan; members join again; 409 if anything has changed since",
                                 SeekPlan.class,
                                 CONFIRM)
                         .taking(SeekPlan.class),

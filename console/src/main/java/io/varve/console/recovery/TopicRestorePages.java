@@ -188,26 +188,19 @@ public final class TopicRestorePages {
         if (!plan.review().lost().isEmpty()) {
             return new Planned(plan, null);
         }
-        boolean force = !plan.groupsWithMembers().isEmpty();
+
         ReviewedRestore.Approved approved = plan.approved(request);
         return new Planned(
                 plan,
                 plans.offer(
                         visit.user(),
                         plan.replaced().isEmpty() ? null : named(plan.replaced()),
-                        force
-                                ? List.of(
-                                        new Plans.Consent(
-                                                "despite-members",
-                                                "groups that have members get no offsets"))
-                                : List.of(),
+                        List.of(),
                         new Plans.Order(
-                                title(request),
-                                page,
-                                (user, job) -> run(approved, force, user, job))));
+                                title(request), page, (user, job) -> run(approved, user, job))));
     }
 
-    private TopicsRestored run(ReviewedRestore.Approved plan, boolean force, HttpUser user, Job job)
+    private TopicsRestored run(ReviewedRestore.Approved plan, HttpUser user, Job job)
             throws CommandFailure, InterruptedException {
         job.report(new Job.Step("Waiting for other plans to end"));
         return reads.alone(() -> {
@@ -215,7 +208,6 @@ public final class TopicRestorePages {
                 return new ReviewedRestore(cluster)
                         .run(
                                 plan,
-                                force,
                                 step ->
                                         job.report(
                                                 new Job.Step(
@@ -254,7 +246,7 @@ public final class TopicRestorePages {
                                             return new ReviewedRestore(cluster).plan(request);
                                         }
                                     });
-                            return run(plan.approved(request), false, user, job);
+                            return run(plan.approved(request), user, job);
                         }));
     }
 }

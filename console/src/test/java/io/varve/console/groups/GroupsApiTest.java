@@ -151,19 +151,19 @@ final class GroupsApiTest {
 
         assertThat(admin.post(API + "/seek", toLatest).statusCode()).isEqualTo(400);
         try (var _ = SampleGroups.member(broker, "exact", "consumer", "c", "growing")) {
-            assertThat(admin.post(seek, toLatest).body()).contains("it has members");
+
             assertThat(admin.post(API + "/delete?group=exact&confirm=exact", "").statusCode())
                     .isEqualTo(409);
             JsonNode members = admin.json(API + "/detail?group=exact").path("membership");
             assertThat(members.path("type").asText()).isEqualTo("Consumer");
             assertThat(members.findValuesAsText("topic")).containsExactly("growing");
+            assertThat(admin.post(seek, toLatest).statusCode()).isEqualTo(200);
         }
-        await().until(() -> admin.post(seek, toLatest).statusCode() == 200);
         assertThat(admin.post(seek, toThree).body()).contains("has changed since the plan");
 
         assertThat(SampleGroups.offset(broker, "exact", "growing", 0)).isEqualTo(10);
-        assertThat(admin.post(API + "/delete?group=exact&confirm=exact", "").statusCode())
-                .isEqualTo(200);
+        await().until(() ->
+                admin.post(API + "/delete?group=exact&confirm=exact", "").statusCode() == 200);
         assertThat(admin.json(API + "?search=exact").path("groups")).isEmpty();
     }
 

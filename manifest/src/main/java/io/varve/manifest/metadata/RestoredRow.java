@@ -37,6 +37,7 @@ public record RestoredRow(
     private static final String RESOURCE_PREFIX = "restored-";
     private static final String ANCESTORS = "ancestors";
     private static final int ANCESTORS_MAX = 32;
+    private static final String REPLACED_AT = "replacedAtMs";
 
     public RestoredRow {
         epochs = List.copyOf(epochs);
@@ -82,6 +83,16 @@ public record RestoredRow(
                 .toList();
     }
 
+    /// Whether the topic is among the ancestors of another. Looks at every resource of the configs.
+    public static boolean hasDescendant(ConfigurationsImage configs, Uuid topicId) {
+        String id = topicId.toString();
+        return configs.resourceData().entrySet().stream()
+                .anyMatch(each ->
+                        each.getKey().type() == TYPE
+                                && each.getKey().name().startsWith(RESOURCE_PREFIX)
+                                && each.getValue().data().getOrDefault(ANCESTORS, "").contains(id));
+    }
+
     /// The record that notes which topic a restored one comes from.
     ///
     /// @param configs from before the restore
@@ -95,6 +106,33 @@ public record RestoredRow(
                                 .limit(ANCESTORS_MAX)
                                 .map(Uuid::toString)
                                 .collect(Collectors.joining(","))));
+    }
+
+    /// When the topic took the place of another of its name, by the controller's clock.
+    public static Optional<Long> replacedAtMs(ConfigurationsImage configs, Uuid topicId) {
+        return Optional.ofNullable(configs.configMapForResource(resource(topicId)).get(REPLACED_AT))
+                .map(Long::valueOf);
+    }
+
+    public static ApiMessageAndVersion replacement(Uuid topicId, long nowMs) {
+        return record(topicId, REPLACED_AT, Optional.of(String.valueOf(nowMs)));
+    }
+
+    /// Where a share group begins in a restored partition; empty if it had not read it.
+    public static Optional<Long> shareStart(
+            ConfigurationsImage configs, PartitionId id, String group) {
+        return Optional.ofNullable(
+                        configs.configMapForResource(resource(id.topicId()))
+                                .get(shareKey(id, group)))
+                .map(Long::valueOf);
+    }
+
+    public static ApiMessageAndVersion shareStart(PartitionId id, String group, long offset) {
+        return record(id.topicId(), shareKey(id, group), Optional.of(String.valueOf(offset)));
+    }
+
+    private static String shareKey(PartitionId id, String group) {
+        return "share." + id.partition() + "." + group;
     }
 
     /// The records that make the metadata forget the rows of a topic.

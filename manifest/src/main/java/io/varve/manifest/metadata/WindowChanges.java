@@ -27,6 +27,9 @@ public final class WindowChanges {
     /// A deleted topic's row stays this much longer than its window, for its last objects.
     private static final long DELETED_ROW_MS = Duration.ofDays(30).toMillis();
 
+    /// A start of the windows that is further in the future came from a wrong clock.
+    private static final long SKEW_MAX_MS = 60_000;
+
     private WindowChanges() {}
 
     /// What must be in the same batch as these records; nothing for most.
@@ -122,7 +125,10 @@ public final class WindowChanges {
         Map<String, String> rows = new HashMap<>();
         cluster.ifPresent(row -> rows.put(RestoreWindow.CLUSTER, row.toLine()));
         since(old, settings, nowMs)
-                .ifPresent(sinceMs -> rows.put(RestoreWindow.SINCE, Long.toString(sinceMs)));
+                .ifPresent(sinceMs ->
+                        rows.put(
+                                RestoreWindow.SINCE,
+                                Long.toString(sinceMs > nowMs + SKEW_MAX_MS ? nowMs : sinceMs)));
         WindowRow common = cluster.orElse(WindowRow.of(0));
         for (TopicImage topic : after.topics().topicsById().values()) {
             OptionalLong own = ownMs(after, topic);

@@ -196,6 +196,12 @@ public record SegmentEntry(
                 || (made.recordCount() == recordCount && made.maxTimestampMs() == maxTimestampMs);
     }
 
+    /// What counts against `retention.bytes`. Of an object that is served in part, nobody knows how
+    /// much that is, and too much would delete records early.
+    public long retainedBytes() {
+        return endOffset < objectEndOffset ? 0 : bytes;
+    }
+
     /// The same object, which compaction found to have nothing to lose.
     public SegmentEntry asCompacted() {
         return with(endOffset, true, origin);

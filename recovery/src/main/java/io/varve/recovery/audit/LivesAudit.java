@@ -232,7 +232,7 @@ final class LivesAudit {
 
     private Set<Integer> rewinds() {
         return claims.values().stream()
-                .filter(claim -> Moment.Exact.of(claim).isPresent())
+                .filter(claim -> Moment.Place.of(claim).isPresent())
                 .map(GenerationClaim::generation)
                 .collect(Collectors.toSet());
     }

@@ -27,6 +27,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.utils.BufferSupplier;
+import org.apache.kafka.common.utils.CloseableIterator;
 import org.jspecify.annotations.Nullable;
 
 /// The committed records of one partition of an export, in order. Markers, aborted transactions and
@@ -41,7 +43,7 @@ public final class CommittedRecords implements AutoCloseable {
     private @Nullable Reading reading;
     private ReadAhead.Piece piece = new ReadAhead.Piece(0, 0, List.of(), null);
     private Iterator<BatchHeader> batches = Collections.emptyIterator();
-    private Iterator<Record> records = Collections.emptyIterator();
+    private CloseableIterator<Record> records = CloseableIterator.wrap(Collections.emptyIterator());
     private int compressionId;
 
     /// How records are read.
@@ -97,6 +99,8 @@ public final class CommittedRecords implements AutoCloseable {
 
     @Override
     public void close() {
+        records.close();
+        records = CloseableIterator.wrap(Collections.emptyIterator());
         if (reading != null) {
             reading.ahead.close();
             reading = null;
@@ -169,7 +173,14 @@ public final class CommittedRecords implements AutoCloseable {
                 return;
             }
             try {
-                records = Batches.checkedRecords(batch).iterator();
+                Batches.verifyRecords(batch);
+                records.close();
+                // One at a time: a compressed batch may be larger than the heap.
+                records =
+                        Batches.records(batch.bytes())
+                                .batchIterator()
+                                .next()
+                                .streamingIterator(BufferSupplier.NO_CACHING);
                 compressionId = batch.compressionId();
             } catch (CorruptBatchException e) {
                 lose(

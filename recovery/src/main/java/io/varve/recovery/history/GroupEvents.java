@@ -15,25 +15,34 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.group.generated.ConsumerGroupMemberMetadataKey;
 import org.apache.kafka.coordinator.group.generated.ConsumerGroupMetadataKey;
 import org.apache.kafka.coordinator.group.generated.GroupMetadataKey;
+import org.apache.kafka.coordinator.group.generated.GroupMetadataValue;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
 import org.apache.kafka.coordinator.group.generated.ShareGroupMetadataKey;
+import org.apache.kafka.coordinator.group.generated.StreamsGroupMemberMetadataKey;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupMetadataKey;
 import org.jspecify.annotations.Nullable;
 
 /// Finds resets and deletions of groups in one partition of `__consumer_offsets`. Owner: one thread
 /// at a time.
 ///
-/// A reset is a commit that goes back, or one that moves an offset which a consumer had committed
-/// and has no leader epoch: tools send none.
+/// A reset is a commit that goes back, or a tool's commit that goes forward. Tools send no leader
+/// epoch. They are told from consumers that send none by the offset before, which had one; by a
+/// group whose members have all left; or by the metadata of `varve group seek`.
 final class GroupEvents {
     private final Events events;
     private final GroupRecords records = new GroupRecords();
     private final Map<String, Map<TopicPartition, OffsetCommitValue>> groups = new HashMap<>();
+
+    /// The members of each group that has had any.
+    private final Map<String, Set<String>> members = new HashMap<>();
 
     /// What one batch has done to one group.
     private static final class Change {
@@ -86,6 +95,7 @@ final class GroupEvents {
         Map<String, Change> changes = new TreeMap<>();
         for (CoordinatorRecord record : records.take(batch)) {
             boolean exists = record.value() != null;
+            track(record);
             switch (record.key()) {
                 case OffsetCommitKey key ->
                         commit(
@@ -102,6 +112,44 @@ final class GroupEvents {
             }
         }
         return changes;
+    }
+
+    private void track(CoordinatorRecord record) {
+        ApiMessage value = record.value() == null ? null : record.value().message();
+        switch (record.key()) {
+            case GroupMetadataKey key
+                    when value instanceof GroupMetadataValue group
+                            && !group.protocolType().isEmpty() ->
+                    members.put(
+                            key.group(),
+                            group.members().stream()
+                                    .map(GroupMetadataValue.MemberMetadata::memberId)
+                                    .collect(Collectors.toCollection(HashSet::new)));
+            case GroupMetadataKey key -> members.remove(key.group());
+            case ConsumerGroupMetadataKey key when value == null -> members.remove(key.groupId());
+            case StreamsGroupMetadataKey key when value == null -> members.remove(key.groupId());
+            case ConsumerGroupMemberMetadataKey key ->
+                    track(key.groupId(), key.memberId(), value != null);
+            case StreamsGroupMemberMetadataKey key ->
+                    track(key.groupId(), key.memberId(), value != null);
+            default -> {}
+        }
+    }
+
+    private void track(String group, String member, boolean joined) {
+        Set<String> own = members.computeIfAbsent(group, _ -> new HashSet<>());
+        if (joined) {
+            own.add(member);
+        } else {
+            own.remove(member);
+        }
+    }
+
+    private boolean isOfTool(String group, OffsetCommitValue before, OffsetCommitValue now) {
+        return now.leaderEpoch() < 0
+                && (before.leaderEpoch() >= 0
+                        || Set.of().equals(members.get(group))
+                        || now.metadata().equals(PastOffsets.SEEK_METADATA));
     }
 
     /// A group that changes its protocol ends and begins in one batch.
@@ -128,8 +176,7 @@ final class GroupEvents {
                 && now != null
                 && (now.offset() < before.offset()
                         || (now.offset() > before.offset()
-                                && now.leaderEpoch() < 0
-                                && before.leaderEpoch() >= 0))) {
+                                && isOfTool(key.group(), before, now)))) {
             change.resets.put(
                     partition, partition + ": " + before.offset() + " -> " + now.offset());
         }

@@ -31,8 +31,18 @@ import org.jspecify.annotations.Nullable;
 /// @param knownAt ISO 8601: the time that was asked for, or the tick before it when the bucket does
 ///   not tell what came next
 public record PastOffsets(String group, String knownAt, List<Committed> offsets) {
+    /// With it, a seek marks offsets that the time line could not tell from those of a consumer.
+    public static final String SEEK_METADATA = "varve group seek";
+
     /// @param topicId of the topic that had the name then; null when nothing says
-    public record Committed(String topic, @Nullable String topicId, int partition, long offset) {}
+    /// @param restoredEnd where a later restore has ended the partition, if that is below the
+    ///   offset. Other records have the offsets from there on
+    public record Committed(
+            String topic,
+            @Nullable String topicId,
+            int partition,
+            long offset,
+            @Nullable Long restoredEnd) {}
 
     /// Takes the group as it was at the tick before the time, and its commits from there up to the
     /// time, by its coordinator's clock.
@@ -75,10 +85,11 @@ public record PastOffsets(String group, String knownAt, List<Committed> offsets)
                                         batch.facts().maxTimestampMs() <= time.toEpochMilli()
                                                 && fold.take(batch))
                         .read(first.map(PartitionPlan::endOffset).orElse(0L));
-        return whole
-                ? new PastOffsets(group, time.toString(), List.copyOf(fold.offsets.values()))
-                : new PastOffsets(
-                        group, span.first().restoredUntil().orElse(time).toString(), atTick);
+        LaterRestores restores = LaterRestores.of(store, span);
+        return new PastOffsets(
+                group,
+                (whole ? time : span.first().restoredUntil().orElse(time)).toString(),
+                (whole ? fold.offsets.values() : atTick).stream().map(restores::applyTo).toList());
     }
 
     private static final class Fold {
@@ -107,7 +118,8 @@ public record PastOffsets(String group, String knownAt, List<Committed> offsets)
                                         key.topic(),
                                         topicId(key.topic(), value),
                                         key.partition(),
-                                        value.offset()));
+                                        value.offset(),
+                                        null));
                     } else {
                         offsets.remove(partition);
                     }

@@ -32,7 +32,8 @@ import java.util.Optional;
 ///   what the findings name
 /// @param rewind empty for a restore of the newest state
 /// @param plannedAt the store's time, rounded up
-/// @param lastSignOfLife the store's time of the last sign of life of a broker of [#ended]
+/// @param lastSignOfLife the store's time of the last sign of life of a broker of [#ended]; for the
+///   end of a generation, of that one
 /// @param cost what planning cost, and what a run will
 public record RecoveryPlan(
         String clusterId,
@@ -53,6 +54,10 @@ public record RecoveryPlan(
         Instant plannedAt,
         Optional<Instant> lastSignOfLife,
         Cost cost) {
+
+    /// The limit of every restore under running clients.
+    public static final String READERS_WITHOUT_GROUP =
+            "members of groups join again and go on at the stored offsets; readers that assign partitions themselves, or store offsets elsewhere, keep their positions: restart or reset them";
 
     /// A broker gives a sign of life at its first check, one every 10 s, after 30 s have passed.
     private static final Duration SIGN_OF_LIFE_GAP_MAX = Duration.ofSeconds(45);

@@ -3,7 +3,6 @@ package io.varve.recovery.restore;
 
 import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.PartitionId;
-import io.varve.manifest.VersionTooNewException;
 import io.varve.manifest.generation.ClusterFiles;
 import io.varve.manifest.generation.Cut;
 import io.varve.manifest.key.BucketKeys;
@@ -26,7 +25,7 @@ import io.varve.recovery.snapshot.Lineage;
 import io.varve.recovery.snapshot.MissingVersions;
 import io.varve.recovery.snapshot.Moment;
 import io.varve.recovery.snapshot.PresentEnds;
-import io.varve.recovery.snapshot.TickFinder;
+import io.varve.recovery.snapshot.RestoreMoments;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -101,8 +100,8 @@ public final class RecoveryPlanner {
         CountingObjectStore counting = new CountingObjectStore(store);
         return naming(() -> {
             BucketSurvey survey = BucketSurvey.read(counting, Lineage.before(counting, cut));
-            Optional<Moment.Exact> earlier =
-                    survey.lineage().unfinished().flatMap(Moment.Exact::of);
+            Optional<Moment.Place> earlier =
+                    survey.lineage().unfinished().flatMap(Moment.Place::of);
             if (earlier.isPresent()) {
                 return make(counting, survey, 0, earlier.get());
             }
@@ -136,25 +135,45 @@ public final class RecoveryPlanner {
                             BucketSnapshot.newest(store, survey, newest.ignoreTicks()),
                             Optional.empty(),
                             offsetGap);
-            case Moment.Past past -> {
+            case Moment.At _, Moment.Point _ ->
+                    make(
+                            store,
+                            survey,
+                            offsetGap,
+                            RestoreMoments.find(store, (Moment.Past) moment));
+            case Moment.Place place -> {
                 try (var present = BackgroundRead.start(() -> PresentEnds.read(store, survey))) {
-                    Moment.Exact tick = new TickFinder(store).find(past);
-                    BucketSnapshot snapshot = BucketSnapshot.at(store, tick);
-                    Rewind rewind = Rewind.of(tick, present.await(), snapshot.topics());
+                    BucketSnapshot snapshot = BucketSnapshot.at(store, place);
+                    Rewind rewind = Rewind.of(place, present.await(), snapshot.topics());
                     yield make(store, survey.lineage(), snapshot, Optional.of(rewind), offsetGap);
                 }
             }
         };
     }
 
-    /// A restore to an earlier tick that is ready counts as done for a plain run too.
-    private static boolean isPrepared(ObjectStore store, Lineage present, Optional<Rewind> rewind)
+    /// Whether the newest generation is this very restore. [RestoreMoments#meantBy] has turned a
+    /// plain run that means something else into a place.
+    private static boolean isPrepared(
+            ObjectStore store, Lineage present, Optional<Rewind> rewind, long offsetGap)
             throws ObjectStoreException {
-        return present.isPrepared()
-                && (rewind.isEmpty()
-                        || ClusterFiles.claim(store, present.source())
-                                .flatMap(Moment.Exact::of)
-                                .equals(rewind.map(Rewind::tick)));
+        if (!present.isPrepared() || rewind.isEmpty()) {
+            return present.isPrepared();
+        }
+        Cut cut = present.sourceCut().orElseThrow();
+        Moment.Place made =
+                ClusterFiles.claim(store, present.source())
+                        .flatMap(claim ->
+                                Moment.Place.of(claim)
+                                        .or(() ->
+                                                Optional.of(
+                                                        new Moment.End(
+                                                                cut.fromGeneration(),
+                                                                claim.reason()
+                                                                        .equals(
+                                                                                RecoveryRun
+                                                                                        .IGNORING_TICKS)))))
+                        .orElse(null);
+        return rewind.get().place().equals(made) && RestoreMoments.hasGap(cut, offsetGap);
     }
 
     /// @param present its source is the newest generation
@@ -193,7 +212,7 @@ public final class RecoveryPlanner {
                 lineage.identity().clusterId(),
                 lineage.source(),
                 lineage.target(),
-                isPrepared(store, present, rewind),
+                isPrepared(store, present, rewind, offsetGap),
                 firstEpoch,
                 Cut.firstProducerIdOf(lineage.target()),
                 topics,
@@ -212,7 +231,13 @@ public final class RecoveryPlanner {
                 snapshot.restoredUntil(),
                 rewind,
                 store.serverTime().plusSeconds(1), // some stores count whole seconds
-                ClusterFiles.aliveOf(store, present.source()).stream()
+                ClusterFiles.aliveOf(
+                                store,
+                                rewind.filter(back -> back.place() instanceof Moment.Exact)
+                                                .isPresent()
+                                        ? present.source()
+                                        : lineage.source())
+                        .stream()
                         .map(ObjectInfo::lastModified)
                         .max(Comparator.naturalOrder()),
                 cost(store, shards));

@@ -49,6 +49,11 @@ public final class RecoveryRun {
     /// Abandoned attempts of one restore; more means that something else is wrong.
     static final int INCARNATIONS_MAX = 100;
 
+    /// Reasons in the claim of a restore of the newest state.
+    private static final String PLAIN = "restore of the cluster";
+
+    static final String IGNORING_TICKS = PLAIN + Moment.End.IGNORING_TICKS;
+
     private final ObjectStore store;
     private final RecoveryOptions options;
     private final InstantSource clock;
@@ -119,13 +124,20 @@ public final class RecoveryRun {
         progress.done("journals closed: shards=" + plan.shards().size());
         BucketSurvey now = survey.again(store);
         // A time means the same tick in both plans, also if a later one has arrived.
-        Moment same = plan.rewind().<Moment>map(Rewind::tick).orElse(options.moment());
+        Moment same =
+                plan.rewind()
+                        .<Moment>map(Rewind::place)
+                        .orElse(
+                                options.moment() instanceof Moment.Past
+                                        ? Moment.NEWEST_TICK
+                                        : options.moment());
         RecoveryPlan closed =
                 now.addsOnly(survey, plan.target(), ends) && hasItsJournals(plan)
                         ? plan
                         : withNewShardsClosed(
                                 RecoveryPlanner.plan(store, now, options.withMoment(same)),
-                                plan.target());
+                                plan.target(),
+                                same);
         if (closed.prepared()) {
             return alreadyThere(closed);
         }
@@ -151,14 +163,14 @@ public final class RecoveryRun {
     /// A living cluster may have begun to use another shard since the first plan. Left open, it
     /// would go on acknowledging records as archived. No further one can follow: the metadata is
     /// closed.
-    private RecoveryPlan withNewShardsClosed(RecoveryPlan plan, int claimed)
+    private RecoveryPlan withNewShardsClosed(RecoveryPlan plan, int claimed, Moment moment)
             throws ObjectStoreException, RecoveryException {
         return plan.prepared()
                         || plan.target() != claimed
                         || plan.rewind().isPresent()
                         || close(plan).isEmpty()
                 ? plan
-                : RecoveryPlanner.plan(store, BucketSurvey.read(store), options);
+                : RecoveryPlanner.plan(store, BucketSurvey.read(store), options.withMoment(moment));
     }
 
     private boolean hasItsJournals(RecoveryPlan plan) throws ObjectStoreException {
@@ -269,12 +281,15 @@ public final class RecoveryRun {
                         plan.source(),
                         options.runner(),
                         plan.rewind()
-                                .map(back -> back.tick().asReason())
-                                .orElse("restore of the cluster"),
+                                .map(back -> back.place().asReason())
+                                .orElse(
+                                        options.moment().equals(Moment.END_OF_JOURNALS)
+                                                ? IGNORING_TICKS
+                                                : PLAIN),
                         clock.millis());
         if (ClusterFiles.claim(store, claim) instanceof PutOnce.Theirs<GenerationClaim>(var theirs)
                 && (theirs.fromGeneration() != plan.source()
-                        || !Moment.Exact.of(theirs).equals(Moment.Exact.of(claim)))) {
+                        || !Moment.Place.of(theirs).equals(Moment.Place.of(claim)))) {
             throw new RecoveryException(
                     "generation is claimed for something else: generation="
                             + plan.target()

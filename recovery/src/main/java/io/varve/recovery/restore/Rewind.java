@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import org.apache.kafka.common.internals.Topic;
 
-/// What a restore to an earlier tick takes back. Immutable.
+/// What a restore to an earlier place takes back. Immutable.
 ///
-/// @param present the generation that it ends, which need not be the tick's
+/// @param present the generation that it ends, which need not be that of the place
 /// @param offsetsMax the most offsets by which a partition goes back
 /// @param offsets the same summed over all topics that come back, without the internal ones
-public record Rewind(Moment.Exact tick, PresentEnds present, long offsetsMax, long offsets) {
-    static Rewind of(Moment.Exact tick, PresentEnds present, List<TopicPlan> topics) {
+public record Rewind(Moment.Place place, PresentEnds present, long offsetsMax, long offsets) {
+    static Rewind of(Moment.Place place, PresentEnds present, List<TopicPlan> topics) {
         LongSummaryStatistics back =
                 topics.stream()
                         .filter(topic -> !Topic.isInternal(topic.name()))
@@ -24,6 +24,6 @@ public record Rewind(Moment.Exact tick, PresentEnds present, long offsetsMax, lo
                                         - partition.endOffset())
                         .filter(offsets -> offsets > 0)
                         .summaryStatistics();
-        return new Rewind(tick, present, Math.max(0, back.getMax()), back.getSum());
+        return new Rewind(place, present, Math.max(0, back.getMax()), back.getSum());
     }
 }

@@ -159,7 +159,8 @@ public final class RetentionWalk {
     }
 
     private static Piece piece(SegmentEntry entry) {
-        return new Piece(entry.endOffset(), entry.bytes(), entry.maxTimestampMs(), entry, null);
+        return new Piece(
+                entry.endOffset(), entry.retainedBytes(), entry.maxTimestampMs(), entry, null);
     }
 
     /// The segments of a page. One that cannot be read is a finding of the plan; here it counts as

@@ -25,13 +25,16 @@ import io.varve.recovery.transactions.TransactionDecisions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.image.MetadataImage;
 
 /// A cluster as its bucket has it at one moment: the one way to read a bucket's state. Writes
@@ -98,6 +101,13 @@ public final class BucketSnapshot {
 
     private static BucketSnapshot past(ObjectStore store, Moment.Past moment, Detail detail)
             throws ObjectStoreException, RecoveryException {
+        if (moment instanceof Moment.End end) {
+            return newest(
+                    store,
+                    BucketSurvey.read(store, Lineage.read(store).backTo(store, end)),
+                    end.ignoreTicks(),
+                    detail);
+        }
         Moment.Exact tick = new TickFinder(store).find(moment);
         List<Finding> findings = new ArrayList<>();
         PastHistory history =
@@ -343,6 +353,37 @@ public final class BucketSnapshot {
                 .forEach((partition, failure) ->
                         found.add(unreadable("group offsets", partition, failure)));
         return new Coordinated(decisions, offsets.plans(restored, this::isMounted), torn, found);
+    }
+
+    /// Reads `__share_group_state`.
+    ///
+    /// @param topicIds of a deleted one, the state before its deletion counts
+    /// @throws RecoveryException it cannot be read
+    public ShareStarts readShareStarts(Set<Uuid> topicIds)
+            throws ObjectStoreException, RecoveryException {
+        Set<Uuid> gone = new HashSet<>(topicIds);
+        topics.forEach(topic -> gone.remove(topic.id()));
+        ShareStarts starts = new ShareStarts(topicIds, gone);
+        Optional<Finding> damage =
+                history
+                        .readTopic(
+                                store,
+                                topics,
+                                Topic.SHARE_GROUP_STATE_TOPIC_NAME,
+                                _ -> starts.sink())
+                        .entrySet()
+                        .stream()
+                        .map(failed ->
+                                unreadable(
+                                        "states of share groups",
+                                        failed.getKey(),
+                                        failed.getValue()))
+                        .findFirst();
+        if (damage.isPresent()) {
+            throw new RecoveryException(
+                    damage.get().message() + "; `varve bucket repair` may help");
+        }
+        return starts;
     }
 
     private Optional<PartitionPlan> partition(String topicName, int number) {

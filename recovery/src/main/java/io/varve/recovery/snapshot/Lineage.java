@@ -136,16 +136,16 @@ public record Lineage(
     private static int targetOf(
             List<Integer> generations,
             Optional<GenerationClaim> unfinished,
-            Optional<Moment.Exact> tick) {
+            Optional<Moment.Place> place) {
         return unfinished
-                .filter(claim -> Moment.Exact.of(claim).equals(tick))
+                .filter(claim -> Moment.Place.of(claim).equals(place))
                 .map(GenerationClaim::generation)
                 .orElse(generations.getLast() + 1);
     }
 
-    /// The same for a restore to an earlier tick, whose generation is the source then.
-    public Lineage backTo(ObjectStore store, Moment.Exact tick) throws ObjectStoreException {
-        int from = tick.generation();
+    /// The same for a restore to an earlier place, whose generation is the source then.
+    public Lineage backTo(ObjectStore store, Moment.Place place) throws ObjectStoreException {
+        int from = place.generation();
         return new Lineage(
                 identity,
                 generations,
@@ -153,8 +153,25 @@ public record Lineage(
                 ClusterFiles.cut(store, from),
                 leftOut(store, from),
                 true,
-                targetOf(generations, unfinished, Optional.of(tick)),
+                targetOf(generations, unfinished, Optional.of(place)),
                 unfinished);
+    }
+
+    /// The newest generation in which brokers ran. Those after it are restores that nobody opened;
+    /// they may have the END objects of the next restore, at index 0.
+    int lastUsed(ObjectStore store) throws ObjectStoreException {
+        for (int generation : lived(store).reversed()) {
+            if (store.head(BucketKeys.founder(generation)).isPresent()
+                    || !ClusterFiles.aliveOf(store, generation).isEmpty()
+                    || WholeObjects.list(store, BucketKeys.shardsPrefix(generation)).stream()
+                            .anyMatch(object ->
+                                    BucketKeys.parse(object.key())
+                                                    instanceof ObjectName.Journal name
+                                            && name.firstIndex() > 0)) {
+                return generation;
+            }
+        }
+        return 1;
     }
 
     /// The generations that began, oldest first.

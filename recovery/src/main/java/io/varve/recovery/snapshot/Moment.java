@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Which state of a cluster is wanted from its bucket. Immutable.
 public sealed interface Moment {
@@ -18,28 +19,63 @@ public sealed interface Moment {
     /// All that the bucket has.
     record Newest(boolean ignoreTicks) implements Moment {}
 
-    /// Exactly one tick, without anything that came after it.
+    /// One tick, without anything that came after it, or the end of a generation.
     sealed interface Past extends Moment {}
 
-    /// The newest tick that was complete at this time, by the controller's clock.
+    /// The newest tick that was complete at this time, by the controller's clock. For a restore, a
+    /// time after all records of a generation is its [End].
     record At(Instant time) implements Past {}
 
     /// The tick of a restore point.
     record Point(String name) implements Past {}
 
+    /// A moment that needs no search. The claim of a restore names it.
+    sealed interface Place extends Past {
+        int generation();
+
+        /// The reason in the claim of a restore to this place.
+        String asReason();
+
+        /// The place to which a restore went back; empty when it took the newest state.
+        static Optional<Place> of(GenerationClaim claim) {
+            return Stream.concat(
+                            Exact.of(claim).stream(),
+                            Stream.of(
+                                    new End(claim.fromGeneration(), false),
+                                    new End(claim.fromGeneration(), true)))
+                    .map(Place.class::cast)
+                    .filter(place -> place.asReason().equals(claim.reason()))
+                    .findFirst();
+        }
+    }
+
+    /// What [Newest] gave while this generation was the newest.
+    record End(int generation, boolean ignoreTicks) implements Place {
+        /// How the reason ends in the claim of a restore without ticks.
+        public static final String IGNORING_TICKS = ", ignoring ticks";
+
+        /// It begins like that of a tick, so that brokers retire what later generations wrote.
+        @Override
+        public String asReason() {
+            return GenerationClaim.TO_EARLIER_TICK
+                    + ": the end of the generation"
+                    + (ignoreTicks ? IGNORING_TICKS : "");
+        }
+    }
+
     /// A tick by its place. [TickFinder] finds it for the others.
     ///
     /// @param metadataEnd end of the metadata shard's journal that has the tick's record
-    record Exact(int generation, long metadataEnd) implements Past {
+    record Exact(int generation, long metadataEnd) implements Place {
         private static final Pattern REASON =
                 Pattern.compile(GenerationClaim.TO_EARLIER_TICK + ": metadataEnd=(\\d{1,18})");
 
-        /// The reason in the claim of a restore to this tick.
+        @Override
         public String asReason() {
             return GenerationClaim.TO_EARLIER_TICK + ": metadataEnd=" + metadataEnd;
         }
 
-        /// The tick to which a restore went back; empty when it took the newest state.
+        /// The tick to which a restore went back; empty when it took the end of a generation.
         public static Optional<Exact> of(GenerationClaim claim) {
             Matcher reason = REASON.matcher(claim.reason());
             return reason.matches()

@@ -40,18 +40,7 @@ public record PresentEnds(
     public static PresentEnds read(ObjectStore store, BucketSurvey survey)
             throws ObjectStoreException {
         Lineage lineage = survey.lineage();
-        List<ShardHistory> shards =
-                ParallelReads.map(
-                        TickChoice.SHARDS_AT_ONCE,
-                        survey.shards(),
-                        shard ->
-                                new ShardReader(
-                                                store,
-                                                lineage.identity().clusterId(),
-                                                shard,
-                                                new ArrayList<>(),
-                                                Detail.SLIM)
-                                        .readEnd());
+        List<ShardHistory> shards = shards(store, survey);
         Map<PartitionId, Long> offsets = new HashMap<>();
         shards.forEach(shard ->
                 shard.ledgers()
@@ -74,5 +63,20 @@ public record PresentEnds(
                         .map(MetadataFold::image)
                         .findFirst()
                         .orElse(MetadataImage.EMPTY));
+    }
+
+    static List<ShardHistory> shards(ObjectStore store, BucketSurvey survey)
+            throws ObjectStoreException {
+        return ParallelReads.map(
+                TickChoice.SHARDS_AT_ONCE,
+                survey.shards(),
+                shard ->
+                        new ShardReader(
+                                        store,
+                                        survey.lineage().identity().clusterId(),
+                                        shard,
+                                        new ArrayList<>(),
+                                        Detail.SLIM)
+                                .readEnd());
     }
 }

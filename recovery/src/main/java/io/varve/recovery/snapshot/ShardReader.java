@@ -75,6 +75,7 @@ final class ShardReader {
 
     private final List<StoredTick> ticks = new ArrayList<>();
     private OptionalLong tickEnd = OptionalLong.empty();
+    private boolean earlier;
     private @Nullable AfterTick afterTick;
     private @Nullable ShardHistory replaced;
     private JournalOpener opener;
@@ -143,6 +144,7 @@ final class ShardReader {
                             survey.journals(),
                             new ThinnedJournals(store, survey.shard(), List.of()));
         }
+        earlier = true;
         tickEnd = OptionalLong.of(endIndex);
         return readFrom(checkpointMax);
     }
@@ -445,7 +447,11 @@ final class ShardReader {
             seen(index);
             return;
         }
-        if (!broken && strays.isStray(facts, walk.endIndex())) {
+        // Journals after an earlier tick are not listed, so a stray across it shows no successor.
+        boolean atTick = earlier && walk.endIndex() == tickEnd.orElseThrow();
+        if (!broken
+                && (strays.isStray(facts, walk.endIndex())
+                        || (atTick && facts.firstIndex() < walk.endIndex()))) {
             seen(index);
             return;
         }

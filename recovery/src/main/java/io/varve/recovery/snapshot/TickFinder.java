@@ -8,6 +8,7 @@ import io.varve.manifest.hold.MarkerStore;
 import io.varve.manifest.hold.RestorePoint;
 import io.varve.manifest.key.ObjectName;
 import io.varve.manifest.metadata.RestoreWindow;
+import io.varve.manifest.metadata.Tick;
 import io.varve.manifest.whole.WholeObjects;
 import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
@@ -32,6 +33,9 @@ public final class TickFinder {
     private final ObjectStore store;
     private final Map<Integer, TickLog> logs = new HashMap<>();
 
+    /// The ticks that times have led to. A checkpoint may give the same tick at another place.
+    private final Map<Moment.Exact, Tick> found = new HashMap<>();
+
     public TickFinder(ObjectStore store) {
         this.store = store;
     }
@@ -40,9 +44,19 @@ public final class TickFinder {
     public Moment.Exact find(Moment.Past moment) throws ObjectStoreException, RecoveryException {
         return switch (moment) {
             case Moment.Exact exact -> exact;
+            case Moment.End end -> lastOf(end.generation());
             case Moment.At(Instant time) -> at(time);
             case Moment.Point(String name) -> point(name);
         };
+    }
+
+    /// The tick at a place, if its generation has no later one.
+    Optional<Tick> ifLast(Moment.Exact place) throws ObjectStoreException, RecoveryException {
+        return log(Lineage.read(store), place.generation())
+                .newest()
+                .flatMap(TickLog.Stretch::last)
+                .filter(last -> last.tick().equals(found.get(place)))
+                .map(TickLog.Found::tick);
     }
 
     /// The last tick of a generation that has ended.
@@ -93,9 +107,10 @@ public final class TickFinder {
                     ", restore.window.ms=" + times.window().toMillis());
         }
         for (int generation : lived.reversed()) {
-            Optional<TickLog.Found> found = log(lineage, generation).meantBy(time);
-            if (found.isPresent()) {
-                return found.get().place();
+            TickLog.Found meant = log(lineage, generation).meantBy(time).orElse(null);
+            if (meant != null) {
+                found.put(meant.place(), meant.tick());
+                return meant.place();
             }
             if (ClusterFiles.cut(store, generation)
                             .filter(cut -> cut.createdAtMs() <= time.toEpochMilli())
@@ -173,7 +188,10 @@ public final class TickFinder {
                 return Optional.of(
                         new RestorableTimes(
                                 Instant.ofEpochMilli(fromMs),
-                                Instant.ofEpochMilli(newest.tick().timeMs()),
+                                Instant.ofEpochMilli(
+                                        Math.min(
+                                                newest.tick().timeMs(),
+                                                newest.completeAt().toEpochMilli())),
                                 now,
                                 window,
                                 Instant.ofEpochMilli(ranUntilMs),

@@ -8,12 +8,14 @@ import io.varve.manifest.checkpoint.ShardCheckpoint;
 import io.varve.manifest.generation.ClusterFiles;
 import io.varve.manifest.generation.Cut;
 import io.varve.manifest.key.BucketKeys;
+import io.varve.manifest.key.ObjectName;
 import io.varve.manifest.metadata.MetadataFold;
 import io.varve.manifest.metadata.Tick;
 import io.varve.manifest.pack.PackFacts;
 import io.varve.manifest.pack.PackIndex;
 import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.pack.PackTails;
+import io.varve.manifest.whole.WholeObjects;
 import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
@@ -22,12 +24,15 @@ import io.varve.recovery.RecoveryException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
 
 /// The ticks of one generation, as the checkpoints and journals of its metadata shard tell them. A
 /// search reads a few checkpoints and the journals behind one of them, however long the log is.
@@ -39,6 +44,12 @@ final class TickLog {
     private final ShardId shard;
     private final List<Long> starts;
     private final PackTails tails;
+    private final StoreWitness witness;
+
+    /// The store's time of each checkpoint, by index.
+    private final Map<Long, Instant> storedAt;
+
+    private @Nullable Stretch newest;
 
     /// A tick in the log.
     ///
@@ -46,6 +57,9 @@ final class TickLog {
     /// @param changedAt the latest time at which any of that metadata, apart from the tick itself,
     ///   can have changed
     record Found(Moment.Exact place, Tick tick, Instant completeAt, Instant changedAt) {}
+
+    /// Times that the controller's clock has shown twice.
+    record Twice(Instant from, Instant until) {}
 
     /// What lies between one checkpoint and the next.
     ///
@@ -56,6 +70,7 @@ final class TickLog {
     record Stretch(
             Optional<Found> inherited,
             List<Found> ticks,
+            List<Twice> twice,
             Instant reached,
             boolean whole,
             MetadataImage image) {
@@ -64,7 +79,14 @@ final class TickLog {
         }
     }
 
-    private TickLog(ObjectStore store, String clusterId, ShardId shard, List<Long> starts) {
+    private TickLog(
+            ObjectStore store,
+            String clusterId,
+            ShardId shard,
+            List<Long> starts,
+            Map<Long, Instant> storedAt) {
+        this.storedAt = storedAt;
+        this.witness = new StoreWitness(store, shard.generation());
         this.store = store;
         this.clusterId = clusterId;
         this.shard = shard;
@@ -75,12 +97,18 @@ final class TickLog {
     static TickLog of(ObjectStore store, String clusterId, int generation)
             throws ObjectStoreException {
         ShardId shard = metadataShard(store, generation);
-        TreeSet<Long> starts = new TreeSet<>(CheckpointStore.indexes(store, shard));
+        Map<Long, Instant> storedAt = new HashMap<>();
+        for (ObjectInfo object : WholeObjects.list(store, BucketKeys.checkpointPrefix(shard))) {
+            if (BucketKeys.parse(object.key()) instanceof ObjectName.Checkpoint name) {
+                storedAt.put(name.index(), object.lastModified());
+            }
+        }
+        TreeSet<Long> starts = new TreeSet<>(storedAt.keySet());
         if (generation == 1
                 && (starts.isEmpty() || store.head(BucketKeys.journal(shard, 0)).isPresent())) {
             starts.add(0L);
         }
-        return new TickLog(store, clusterId, shard, List.copyOf(starts));
+        return new TickLog(store, clusterId, shard, List.copyOf(starts), storedAt);
     }
 
     static ShardId metadataShard(ObjectStore store, int generation) throws ObjectStoreException {
@@ -109,6 +137,15 @@ final class TickLog {
             return Optional.empty();
         }
         Stretch stretch = stretch(at);
+        // A checkpoint's time may be left from a clock that was ahead. Its journals tell.
+        while (stretch.whole() && at + 1 < starts.size() && !stretch.reached().isAfter(time)) {
+            Stretch next = stretch(at + 1);
+            if (next.twice().isEmpty()) {
+                break;
+            }
+            stretch = next;
+            at++;
+        }
         Optional<Found> named = named(time, stretch, at);
         return named.isPresent() ? named : before(time, stretch, at);
     }
@@ -122,6 +159,18 @@ final class TickLog {
                             + ", readableUntil="
                             + stretch.reached()
                             + "; `varve recover list` shows what can be restored");
+        }
+        for (Twice times : stretch.twice()) {
+            if (!time.isBefore(times.from()) && !time.isAfter(times.until())) {
+                throw new RecoveryException(
+                        "the controller's clock was set back, so this time names two moments: time="
+                                + time
+                                + ", from="
+                                + times.from()
+                                + ", until="
+                                + times.until()
+                                + "; give a time outside of these, a restore point, or none for the newest state");
+            }
         }
         Optional<Found> own =
                 stretch.ticks().stream()
@@ -191,7 +240,10 @@ final class TickLog {
 
     /// The end of the log; empty when nothing of it is left.
     Optional<Stretch> newest() throws ObjectStoreException {
-        return starts.isEmpty() ? Optional.empty() : Optional.of(stretch(starts.size() - 1));
+        if (newest == null && !starts.isEmpty()) {
+            newest = stretch(starts.size() - 1);
+        }
+        return Optional.ofNullable(newest);
     }
 
     /// @return a position in `starts`, or -1
@@ -221,13 +273,16 @@ final class TickLog {
         return Optional.empty();
     }
 
-    private static Instant timeOf(Optional<ShardCheckpoint> checkpoint) {
-        return checkpoint
-                .map(found ->
-                        completeAt(
-                                MetadataFold.from(found.metadata()).image(),
-                                found.lastFrameTimeMs()))
-                .orElse(Instant.EPOCH);
+    /// The time of frames never goes back, so it may be ahead long after the clock was.
+    private Instant timeOf(Optional<ShardCheckpoint> checkpoint) throws ObjectStoreException {
+        if (checkpoint.isEmpty()) {
+            return Instant.EPOCH;
+        }
+        Instant time =
+                completeAt(
+                        MetadataFold.from(checkpoint.get().metadata()).image(),
+                        checkpoint.get().lastFrameTimeMs());
+        return witness.corrected(time, storedAt.getOrDefault(checkpoint.get().endIndex(), time));
     }
 
     private static Instant completeAt(MetadataImage image, long changedAtMs) {
@@ -249,13 +304,14 @@ final class TickLog {
         long until = at + 1 < starts.size() ? starts.get(at + 1) : Long.MAX_VALUE;
         Instant reached = timeOf(checkpoint);
         Optional<Found> inherited = found(fold.image(), index, reached, reached);
-        Optional<Tick> newest = inherited.map(Found::tick);
+        Optional<Tick> known = inherited.map(Found::tick);
+        List<Twice> twice = new ArrayList<>();
         List<Found> ticks = new ArrayList<>();
         List<ObjectInfo> journals = BucketSurvey.journalsOf(store, shard, index, until);
         for (Optional<Changes> read :
                 ParallelReads.map(ParallelReads.ALL_CONNECTIONS, journals, this::read)) {
             if (read.isEmpty() || read.get().facts().firstIndex() != index) {
-                return new Stretch(inherited, ticks, reached, false, fold.image());
+                return new Stretch(inherited, ticks, twice, reached, false, fold.image());
             }
             read.get()
                     .batches()
@@ -268,20 +324,32 @@ final class TickLog {
                             ? reached
                             : Instant.ofEpochMilli(
                                     fold.image().provenance().lastContainedLogTimeMs());
-            reached =
-                    completeAt(
-                            fold.image(),
-                            Math.max(
-                                    reached.toEpochMilli(),
-                                    fold.image().provenance().lastContainedLogTimeMs()));
+            Instant own =
+                    witness.corrected(
+                            completeAt(
+                                    fold.image(),
+                                    fold.image().provenance().lastContainedLogTimeMs()),
+                            read.get().storedAt());
+            if (own.isAfter(reached)) {
+                reached = own;
+            } else if (read.get().records() > 0 && !StoreWitness.agree(own, reached)) {
+                // The clock was set back, and the store cannot say which time was right.
+                twice.add(new Twice(own, reached));
+                reached = own;
+            }
             Optional<Found> found = found(fold.image(), index, reached, changedAt);
-            if (!found.map(Found::tick).equals(newest)) {
+            if (!found.map(Found::tick).equals(known)) {
                 found.ifPresent(ticks::add);
-                newest = found.map(Found::tick);
+                known = found.map(Found::tick);
             }
         }
         return new Stretch(
-                inherited, ticks, reached, until == Long.MAX_VALUE || index == until, fold.image());
+                inherited,
+                ticks,
+                twice,
+                reached,
+                until == Long.MAX_VALUE || index == until,
+                fold.image());
     }
 
     private Optional<Found> found(
@@ -295,7 +363,8 @@ final class TickLog {
                                 changedAt));
     }
 
-    private record Changes(PackFacts facts, List<ByteBuffer> batches, long records) {}
+    private record Changes(
+            PackFacts facts, List<ByteBuffer> batches, long records, Instant storedAt) {}
 
     /// @return empty when it is gone, damaged or another one
     private Optional<Changes> read(ObjectInfo journal) throws ObjectStoreException {
@@ -314,7 +383,8 @@ final class TickLog {
                                     batches,
                                     index.sections().stream()
                                             .mapToLong(PackSection::recordCount)
-                                            .sum()))
+                                            .sum(),
+                                    journal.lastModified()))
                     .filter(read ->
                             read.facts().clusterId().equals(clusterId)
                                     && read.facts().shard().equals(shard));

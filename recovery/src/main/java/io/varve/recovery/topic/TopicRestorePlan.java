@@ -8,8 +8,10 @@ import io.varve.recovery.RecoveryException;
 import io.varve.recovery.content.PartitionPlan;
 import io.varve.recovery.content.TopicPlan;
 import io.varve.recovery.restore.RecoveryOptions;
+import io.varve.recovery.restore.RecoveryPlan;
 import io.varve.recovery.snapshot.BucketSnapshot;
 import io.varve.recovery.snapshot.Moment;
+import io.varve.recovery.snapshot.RestoreMoments;
 import io.varve.recovery.topic.TopicRequest.Naming;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,7 +20,6 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +46,7 @@ public record TopicRestorePlan(
     /// @param offsetsLeftOut, offsetsLeftOutMax by how much it is shorter than the topic that has
     ///   its name now: in all, and in one partition
     /// @param present how the topic with its name differs now
-    /// @param groups the offsets that groups get, by group and partition
+
     public record Item(
             TopicSource source,
             String name,
@@ -53,7 +54,7 @@ public record TopicRestorePlan(
             long offsetsLeftOut,
             long offsetsLeftOutMax,
             Present present,
-            Map<String, Map<Integer, Long>> groups) {}
+            TopicReaders readers) {}
 
     /// The topic that has a restored one's name now; all 0 when there is none.
     ///
@@ -102,7 +103,7 @@ public record TopicRestorePlan(
             ObjectStore store, Optional<ObjectStore> other, TopicRequest request)
             throws ObjectStoreException, RecoveryException {
         try {
-            BucketSnapshot then = BucketSnapshot.forTopics(store, request.moment());
+            BucketSnapshot then = BucketSnapshot.forTopics(store, momentOf(store, request));
             List<TopicSource> sources = TopicPlanner.plan(then, request);
             boolean past = request.moment() instanceof Moment.Past;
             boolean nameMatters =
@@ -127,9 +128,12 @@ public record TopicRestorePlan(
             requireOwnNames(sources, request);
             List<String> notes = new ArrayList<>(notes(sources));
             notes.addAll(TopicPlanner.mountsLeftOut(then, request.choice().names()));
+            if (request.naming().inPlace()) {
+                notes.add(RecoveryPlan.READERS_WITHOUT_GROUP);
+            }
             List<Item> items = new ArrayList<>();
-            Map<Uuid, Map<String, Map<Integer, Long>>> groups =
-                    groups(store, then, now, sources, request, notes);
+            Map<Uuid, TopicReaders> readers =
+                    TopicReaders.of(store, then, now, sources, request, notes);
             for (TopicSource source : sources) {
                 TopicPlan there = present.get(request.naming().of(source.topic().name()));
                 if (there != null
@@ -145,14 +149,12 @@ public record TopicRestorePlan(
                                             .map(TopicSource.Namesake::text)
                                             .toList());
                 }
-                Uuid groupsOf =
-                        request.withGroups() || there == null ? source.topic().id() : there.id();
                 items.add(
                         item(
                                 source,
                                 request.naming(),
                                 there,
-                                groups.getOrDefault(groupsOf, Map.of())));
+                                readers.getOrDefault(source.topic().id(), TopicReaders.NONE)));
             }
             return new TopicRestorePlan(
                     request,
@@ -163,30 +165,6 @@ public record TopicRestorePlan(
         } catch (CorruptObjectException e) {
             throw RecoveryException.damaged(e);
         }
-    }
-
-    /// Without `withGroups`, groups keep the offsets that they have in a topic that is replaced.
-    private static Map<Uuid, Map<String, Map<Integer, Long>>> groups(
-            ObjectStore store,
-            BucketSnapshot then,
-            Optional<BucketSnapshot> now,
-            List<TopicSource> sources,
-            TopicRequest request,
-            List<String> notes)
-            throws ObjectStoreException, RecoveryException {
-        if (request.withGroups()) {
-            return TopicGroups.of(store, then, sources, notes);
-        }
-        if (!request.naming().inPlace()) {
-            return Map.of();
-        }
-        List<String> names =
-                sources.stream().map(source -> request.naming().of(source.topic().name())).toList();
-        return TopicGroups.ofAlive(
-                now.orElseThrow(),
-                now.orElseThrow().topics().stream()
-                        .filter(topic -> names.contains(topic.name()))
-                        .toList());
     }
 
     private static List<TopicSource> deletedNow(
@@ -251,10 +229,7 @@ public record TopicRestorePlan(
     }
 
     private static Item item(
-            TopicSource source,
-            Naming naming,
-            @Nullable TopicPlan there,
-            Map<String, Map<Integer, Long>> groups) {
+            TopicSource source, Naming naming, @Nullable TopicPlan there, TopicReaders readers) {
         List<PartitionPlan> partitions = source.topic().partitions();
         LongSummaryStatistics leftOut = new LongSummaryStatistics();
         leftOut.accept(0);
@@ -270,14 +245,6 @@ public record TopicRestorePlan(
                                             ? partitions.get(number).endOffset()
                                             : 0)));
         }
-        Map<String, Map<Integer, Long>> lowered = new TreeMap<>();
-        groups.forEach((group, offsets) ->
-                offsets.forEach((number, offset) -> {
-                    if (number < partitions.size()) {
-                        lowered.computeIfAbsent(group, _ -> new TreeMap<>())
-                                .put(number, Math.min(offset, partitions.get(number).endOffset()));
-                    }
-                }));
         return new Item(
                 source,
                 naming.of(source.topic().name()),
@@ -285,7 +252,7 @@ public record TopicRestorePlan(
                 leftOut.getSum(),
                 leftOut.getMax(),
                 Present.of(there == null ? List.of() : there.partitions(), partitions),
-                lowered);
+                readers);
     }
 
     public List<TopicSource> sources() {
@@ -309,5 +276,14 @@ public record TopicRestorePlan(
     /// @param id of the new topic
     public TopicTarget target(Item item, Uuid id) {
         return new TopicTarget(item.name(), id, epochMax, request.offsetGap());
+    }
+
+    /// A running cluster goes on after every time, so only an earlier generation has an end.
+    private static Moment momentOf(ObjectStore store, TopicRequest request)
+            throws ObjectStoreException, RecoveryException {
+        if (!(request.moment() instanceof Moment.Past past)) {
+            return request.moment();
+        }
+        return RestoreMoments.find(store, past) instanceof Moment.Place place ? place : past;
     }
 }

@@ -2,6 +2,8 @@
 package io.varve.recovery.verify;
 
 import io.varve.manifest.CorruptObjectException;
+import io.varve.manifest.metadata.MetadataFold;
+import io.varve.manifest.metadata.RestoredRow;
 import io.varve.manifest.state.SourceEpochs;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
@@ -33,6 +35,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.coordinator.transaction.TransactionState;
+import org.apache.kafka.image.ConfigurationsImage;
 
 /// Checks what a `read_committed` consumer gets of transactions against the markers and the
 /// coordinators' records in the bucket. It does not ask [TransactionDecisions], so it notices a
@@ -43,6 +46,7 @@ final class TransactionVerify {
     private final RecoveryPlan plan;
     private final boolean restored;
     private final TransactionalPartitions partitions;
+    private final ConfigurationsImage configs;
     private final List<CoordinatorHistory> coordinators = new ArrayList<>();
     private final Map<TopicPartition, Read> reads = new HashMap<>();
     private final List<Mismatch> mismatches = new ArrayList<>();
@@ -59,6 +63,8 @@ final class TransactionVerify {
         this.cluster = cluster;
         this.plan = plan;
         this.restored = restored;
+        this.configs =
+                MetadataFold.from(plan.shards().getFirst().first().metadata()).image().configs();
         this.partitions = new TransactionalPartitions(plan.topics(), plan.source());
     }
 
@@ -180,7 +186,11 @@ final class TransactionVerify {
                                                 || isAfterCoordinator(writer)));
         if (read(partition, from, batch -> markers.take(batch) && reading.take(batch))) {
             checkMarkers(name, reading);
-            reads.put(name, new Read(markers, openShown(name, partition, reading)));
+            // Coordinators count commits by name. A restored topic has those of another name, or
+            // lacks some of its own.
+            if (RestoredRow.of(configs, partition.id()).isEmpty()) {
+                reads.put(name, new Read(markers, openShown(name, partition, reading)));
+            }
         }
     }
 
