@@ -52,6 +52,14 @@ class TlsStepsTest {
         peers.open(peer);
     }
 
+    /// As an operator does. Two peers that have just started would elect a new leader.
+    private void restartAndRejoin(int peer, PeerTls tls) throws IOException {
+        restart(peer, tls);
+        Awaitility.await("the restarted peer knows a leader")
+                .atMost(LIMIT)
+                .until(() -> peers.groups.get(peer).role().leaderPeer().isPresent());
+    }
+
     /// A peer that is reached says that it does not know the question.
     private void ask(@Nullable PeerTls tls, int peer) throws Exception {
         try (PeerClient client = new PeerClient(tls)) {
@@ -78,7 +86,7 @@ class TlsStepsTest {
             int first = (peers.leader() + 1) % 3;
             for (int i = 0; i < 3; i++) {
                 running.add(tls(mode));
-                restart((first + i) % 3, running.getLast());
+                restartAndRejoin((first + i) % 3, running.getLast());
                 if (i == 0) {
                     assertReplicates(); // to a follower that is a step ahead
                     peers.groups

@@ -33,6 +33,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Goal: the steps of docs/security.md make a running plain cluster a safe one, and no client sees
@@ -46,7 +47,9 @@ class BecomeSecureIT {
     private static final String MOVED = "app-moved";
     private static final String LAST = "app-last";
 
-    @TempDir Path folder;
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path folder;
+
     private BrokerNodes cluster;
     private String plainAddresses;
     private final List<String> secureAddresses = new ArrayList<>();
