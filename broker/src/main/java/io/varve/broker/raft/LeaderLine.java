@@ -6,7 +6,7 @@ import io.varve.manifest.codec.Crc32c;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -80,7 +80,7 @@ final class LeaderLine {
     private final Deque<Sent> unanswered = new ArrayDeque<>();
     private long unansweredBytes;
     private @Nullable Channel channel;
-    private @Nullable CompletableFuture<LogEntryProto> coming;
+    private final ReadAhead readAhead;
     private long next;
     private long heardNs;
     private long connectedNs;
@@ -94,6 +94,7 @@ final class LeaderLine {
         this.log = (GroupLog) group.getRaftLog();
         this.loop = loop;
         this.lines = lines;
+        this.readAhead = new ReadAhead(log, this::sendSoon);
         long timeoutNs = TimeUnit.MILLISECONDS.toNanos(group.properties().minRpcTimeoutMs());
         this.patienceNs = PATIENCE_TIMEOUTS * timeoutNs;
         this.pauseMinNs = timeoutNs / 2;
@@ -215,11 +216,10 @@ final class LeaderLine {
     }
 
     private void forget() {
-
         unanswered.clear();
         unansweredBytes = 0;
         anyUnanswered = false;
-        coming = null;
+        readAhead.forget();
         Channel open = channel;
         channel = null;
         if (open != null) {
@@ -288,23 +288,12 @@ final class LeaderLine {
 
     /// @return null while it is read from the disk
     private @Nullable LogEntryProto entry(LogOutline now) {
-        CompletableFuture<LogEntryProto> entry = coming;
-        if (entry == null) {
-            entry = log.whole(now, next);
-            if (!entry.isDone()) {
-                coming = entry;
-                var _ = entry.whenComplete((_, _) -> sendSoon());
-            }
-        }
-        if (!entry.isDone()) {
+        try {
+            return readAhead.entry(now, next);
+        } catch (CompletionException e) {
+            end(String.valueOf(e.getCause()));
             return null;
         }
-        coming = null;
-        if (entry.isCompletedExceptionally()) {
-            end(entry.exceptionNow().toString());
-            return null;
-        }
-        return entry.resultNow();
     }
 
     private static int write(

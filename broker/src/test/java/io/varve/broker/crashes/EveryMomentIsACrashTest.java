@@ -73,7 +73,9 @@ class EveryMomentIsACrashTest {
     }
 
     private void forEachSeed(Run run) throws Exception {
-        long first = Long.getLong("sim.seed", System.nanoTime() & 0xffff_ffffL);
+        long first =
+                Long.getLong(
+                        "sim.seed", Long.getLong("sim.first", System.nanoTime() & 0xffff_ffffL));
         for (long seed = first; seed < first + SEEDS; seed++) {
             System.out.println("EveryMomentIsACrashTest: seed=" + seed);
             try {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Orders of messages that break Raft's rules unless [GroupInbox] and [ReceivedBytes] do their
-/// jobs. Four of them have a patch in `planted-bugs/` with which it fails.
+/// jobs. Each of the planted bugs 19 to 22 makes one of them fail.
 final class HardSchedulesTest {
     private static final String HELD_THREAD = "-held";
 

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ForkJoinPool;
 
 /// Frames in memory, which outlive their peer's process.
 final class KeptFrames implements ReplicatedLog {
@@ -24,6 +25,8 @@ final class KeptFrames implements ReplicatedLog {
 
     /// Flushes wait for it.
     volatile CompletableFuture<Void> disk = CompletableFuture.allOf();
+
+    volatile Executor reads = ForkJoinPool.commonPool();
 
     final Map<LogPosition, ByteBuffer> bodies;
     final List<LogPosition> applied = Collections.synchronizedList(new ArrayList<>());
@@ -104,7 +107,7 @@ final class KeptFrames implements ReplicatedLog {
     @Override
     public CompletableFuture<StoredFrame> read(long term, long index) {
         return CompletableFuture.supplyAsync(
-                () -> new StoredFrame(table(term, index), body(term, index)));
+                () -> new StoredFrame(table(term, index), body(term, index)), reads);
     }
 
     /// Frames `[from, end)` of a term, as if they had been written.

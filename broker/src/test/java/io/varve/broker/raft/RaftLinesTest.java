@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
@@ -85,6 +86,39 @@ class RaftLinesTest {
         peers.assertAllHaveTheSame();
         assertThat(peers.nodes.get(leader).sentEntries().overLines())
                 .isEqualTo(before.overLines() + 2 * 6);
+    }
+
+    /// A busy log thread logs at least one new entry in each turn, so one old entry is not enough.
+    @Test
+    void aFollowerThatIsBehindGetsManyEntriesInOneTurnOfTheLeadersLogThread() throws Exception {
+        peers.startThree();
+        int leader = peers.leader();
+        int behind = (leader + 1) % 3;
+        KeptFrames log = peers.logs.get(leader);
+        int port = peers.nodes.get(behind).self().port();
+        peers.nodes.get(behind).close();
+        for (int i = 0; i < 3_000; i++) {
+            var _ =
+                    peers.groups
+                            .get(leader)
+                            .submit(ByteBuffer.allocate(8), peers.body(8), new ThreePeers.Handed());
+        }
+        peers.submit(leader, 8);
+        Thread logThread = CompletableFuture.supplyAsync(Thread::currentThread, log.thread).get();
+        AtomicInteger turns = new AtomicInteger();
+        log.reads =
+                read -> {
+                    turns.addAndGet(Thread.currentThread().equals(logThread) ? 1 : 0);
+                    CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS).execute(read);
+                };
+        long before = peers.nodes.get(leader).sentEntries().overLines();
+
+        peers.start(behind, port);
+        peers.open(behind);
+
+        peers.assertAllHaveTheSame();
+        assertThat(peers.nodes.get(leader).sentEntries().overLines() - before)
+                .isGreaterThan(10L * turns.get());
     }
 
     @Test
