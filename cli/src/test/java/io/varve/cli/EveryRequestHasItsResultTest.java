@@ -4,6 +4,7 @@ package io.varve.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -30,6 +32,7 @@ import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Goal: applications that never stop lose no request to a restore. Method: workers read requests,
@@ -38,10 +41,13 @@ import org.junit.jupiter.api.io.TempDir;
 /// the choices, not the timing.
 @Tag("long")
 class EveryRequestHasItsResultTest {
-    private static final List<String> WORKERS = List.of("classic", "consumer", "share");
+    private static final List<String> WORKERS =
+            Stream.concat(Stream.of("classic", "consumer", "share"), OutsideWorker.NAMES.stream())
+                    .toList();
     private static final int BATCH = 30;
 
-    @TempDir Path folder;
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path folder;
 
     private volatile boolean stopped;
     private int requests;
@@ -55,7 +61,10 @@ class EveryRequestHasItsResultTest {
     @Test
     void throughRestoresOfTheClusterAndOfTopics() throws Exception {
         long seed = Long.getLong("sim.seed", Long.getLong("sim.first", System.nanoTime()));
-        System.out.println("replay with -Dsim.seed=" + seed);
+        System.out.println("replay with -Dsim.seed=" + seed + "; the workers' logs: " + folder);
+        for (String name : OutsideWorker.NAMES) {
+            OutsideWorker.install(name, folder);
+        }
         Random random = new Random(seed);
         List<Undo> undos =
                 new ArrayList<>(
@@ -78,7 +87,11 @@ class EveryRequestHasItsResultTest {
             beginAtTheStart(first);
             List<Future<?>> workers =
                     WORKERS.stream()
-                            .<Future<?>>map(worker -> threads.submit(() -> work(first, worker)))
+                            .<Future<?>>map(worker ->
+                                    threads.submit(() -> {
+                                        work(first, worker);
+                                        return null;
+                                    }))
                             .toList();
             try {
                 for (Undo undo : undos) {
@@ -155,7 +168,11 @@ class EveryRequestHasItsResultTest {
         }
     }
 
-    private void work(TopicClients at, String worker) {
+    private void work(TopicClients at, String worker) throws IOException {
+        if (OutsideWorker.NAMES.contains(worker)) {
+            OutsideWorker.work(worker, folder, at.broker().kafka());
+            return;
+        }
         Map<String, Object> settings =
                 Map.of(
                         "bootstrap.servers",

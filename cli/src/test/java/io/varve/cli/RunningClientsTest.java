@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -175,6 +176,26 @@ class RunningClientsTest {
             at().done("group seek " + name + " --to 2 --yes");
             commitAfter(member, 2);
             assertThat(at().offsets(name)).isEqualTo(Map.of(name, 3L));
+        }
+    }
+
+    @Test
+    void aMemberThatAsksForItsOffsetsWhileItIsRemovedGetsTheNewOnes() throws Exception {
+        String name = fill("asking");
+        TopicPartition partition = new TopicPartition(name, 0);
+        try (var member = member(name, "consumer")) {
+            commitAfter(member, 14);
+
+            CompletableFuture<Run> seek =
+                    CompletableFuture.supplyAsync(
+                            () -> at().done("group seek " + name + " --to 2 --yes"));
+            long offset = 15;
+            while (offset == 15 && !seek.isCompletedExceptionally()) {
+                offset = member.committed(Set.of(partition)).get(partition).offset();
+            }
+
+            seek.get();
+            assertThat(offset).isEqualTo(2);
         }
     }
 

@@ -260,7 +260,11 @@ final class GroupOffsetsHandler {
                     }
                     return answer;
                 })
-                .exceptionally(failure -> failed(context, group, failure));
+                .exceptionally(failure -> failed(context, group, failure))
+                .thenApply(answer ->
+                        answer.setErrorCode(
+                                removed.answerFetch(
+                                        group.groupId(), group.memberEpoch(), answer.errorCode())));
     }
 
     /// Below version 2 a group has no error of its own: each partition says it.

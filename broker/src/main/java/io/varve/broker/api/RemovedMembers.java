@@ -54,6 +54,16 @@ final class RemovedMembers {
         return error == Errors.GROUP_ID_NOT_FOUND ? Errors.UNKNOWN_MEMBER_ID.code() : errorCode;
     }
 
+    /// The error for a member's OffsetFetch. Java's consumer throws UNKNOWN_MEMBER_ID out of
+    /// `poll`. Told to wait, it asks again, and its next heartbeat makes it join again.
+    short answerFetch(String group, int memberEpoch, short errorCode) {
+        return errorCode == Errors.UNKNOWN_MEMBER_ID.code()
+                        && memberEpoch > 0
+                        && resets.isRecent(group)
+                ? Errors.COORDINATOR_LOAD_IN_PROGRESS.code()
+                : errorCode;
+    }
+
     boolean mayCommit(RequestContext context, String group) {
         return told.getIfPresent(new Client(context.connectionId(), group)) == null;
     }

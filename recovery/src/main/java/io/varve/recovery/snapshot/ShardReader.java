@@ -4,7 +4,6 @@ package io.varve.recovery.snapshot;
 import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.ShardId;
-import io.varve.manifest.VersionTooNewException;
 import io.varve.manifest.checkpoint.CheckpointStore;
 import io.varve.manifest.checkpoint.DoomedObject;
 import io.varve.manifest.checkpoint.JournalRef;
