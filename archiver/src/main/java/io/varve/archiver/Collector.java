@@ -51,6 +51,7 @@ final class Collector implements Stepper {
     private final Set<String> goneOfCheckpoint = new HashSet<>();
     private final Set<String> keptThisRound = new HashSet<>();
     private final Map<String, Set<String>> goneOfPages = new HashMap<>();
+    private TickCover.Mark mark;
     private long nextRoundMs;
 
     /// A row that says that objects may go, and those that it stands for.
@@ -77,6 +78,7 @@ final class Collector implements Stepper {
             Retirement retirement,
             Thinner thinner) {
         this.cover = cover;
+        this.mark = cover.mark();
         this.context = context;
         this.source = source;
         this.shadow = known.shadow();
@@ -107,7 +109,7 @@ final class Collector implements Stepper {
             if (hot != null && !full) {
                 return gather(hot);
             }
-            if (!(gathered.isEmpty() && pages.isEmpty()) && !cover.isCovered()) {
+            if (!(gathered.isEmpty() && pages.isEmpty()) && !mark.isCovered()) {
                 return new StepResult.Waiting(context.settings().journals().intervalMs());
             }
             if (!gathered.isEmpty()) {
@@ -160,7 +162,7 @@ final class Collector implements Stepper {
                     gathered.add(new Due(null, object, List.of(object.key()), true));
                 }
             }
-            cover.mark();
+            mark = cover.mark();
         }
     }
 
@@ -190,7 +192,7 @@ final class Collector implements Stepper {
                     .ifPresent(doomed -> pages.add(new DuePage(manifest, doomed, page.key())));
         }
         gathered.addAll(found);
-        cover.mark();
+        mark = cover.mark();
     }
 
     /// All of them: a restore point may keep more than one deletion takes, and the rest must still

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -259,7 +260,7 @@ final class ShardJobs {
         }
         SegmentReplacer replacer = new SegmentReplacer(source, book);
         ShardKnowledge known = new ShardKnowledge(shadow, book, storeClock, checkpointer::newest);
-        Thinner thinner = new Thinner(context, source, policies, known, retirement);
+        Thinner thinner = new Thinner(context, source, policies, known, () -> Objects.requireNonNull(open).cover(), retirement);
         Journaler journaler =
                 new Journaler(
                         context.forJournals(),

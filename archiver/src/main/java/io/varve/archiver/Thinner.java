@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -38,16 +39,22 @@ final class Thinner implements Stepper {
         WHOLE
     }
 
+    /// Journals that wait for a tick. The window of a copy counts from its put, so no copy is made
+    /// while the newest tick may still need its records.
+    private record Found(NavigableMap<Long, String> journals, TickCover.Mark mark) {}
+
     private final ArchiveContext context;
     private final ShardSource source;
     private final ArchivePolicies policies;
     private final ShardKnowledge known;
+    private final Supplier<TickCover> cover;
     private final PendingIndexes pending = new PendingIndexes();
     private final ThinnedStore thinned;
     private final ThinnedExpiry expiry;
     private final Map<String, Fate> fates = new ConcurrentHashMap<>();
     private List<DoomedObject> looked = List.of();
     private List<DoomedObject> undecided = List.of();
+    private @Nullable Found found;
     private @Nullable ThinningRound round;
     private boolean hasMemory;
 
@@ -59,11 +66,13 @@ final class Thinner implements Stepper {
             ShardSource source,
             ArchivePolicies policies,
             ShardKnowledge known,
+            Supplier<TickCover> cover,
             Retirement retirement) {
         this.context = context;
         this.source = source;
         this.policies = policies;
         this.known = known;
+        this.cover = cover;
         this.thinned = new ThinnedStore(context, source.shard(), pending);
         this.expiry =
                 new ThinnedExpiry(
@@ -139,9 +148,12 @@ final class Thinner implements Stepper {
     private StepResult next() throws ObjectStoreException {
         Checkpointer.Verified newest = known.newestCheckpoint().get();
         List<DoomedObject> doomed = newest == null ? List.of() : newest.doomed();
-        NavigableMap<Long, String> journals = due(doomed);
+        if (found == null) {
+            NavigableMap<Long, String> journals = due(doomed);
+            found = journals.isEmpty() ? null : new Found(journals, cover.get().mark());
+        }
         RestoreWindow window = policies.window();
-        if (!journals.isEmpty()) {
+        if (found != null && found.mark().isCovered()) {
             NeededSections needed =
                     new NeededSections(
                             context,
@@ -150,7 +162,8 @@ final class Thinner implements Stepper {
                             known.shadow().closedPartitions(),
                             window,
                             known.storeClock().now().earlierMs());
-            round = new ThinningRound(context, thinned, needed, journals);
+            round = new ThinningRound(context, thinned, needed, found.journals());
+            found = null;
             return new StepResult.Progressed();
         }
         long checkpointEnd = newest == null ? 0 : newest.endIndex();

@@ -9,15 +9,13 @@ import java.util.OptionalLong;
 /// an older one. So doomed objects stay until a tick in the bucket covers all that the shard had
 /// accepted when the collector found them. Normally that is long before their grace period ends.
 ///
-/// Owner: the collector's thread; [#tickEndsAt] is thread-safe.
+/// Thread-safe; a [Mark] belongs to one thread.
 final class TickCover {
     private final ShardSource source;
     private final ShardShadow shadow;
     private final Journaler journaler;
     private final ArchivePolicies policies;
     private volatile OptionalLong tickEnd = OptionalLong.empty();
-    private long markIndex;
-    private OptionalLong neededEnd = OptionalLong.empty();
 
     TickCover(
             ShardSource source, ShardShadow shadow, Journaler journaler, ArchivePolicies policies) {
@@ -38,20 +36,30 @@ final class TickCover {
     }
 
     /// Doomed objects were found just now.
-    void mark() {
-        markIndex = source.appliedEndIndex();
-        neededEnd = OptionalLong.empty();
+    Mark mark() {
+        return new Mark(source.appliedEndIndex());
     }
 
-    /// Whether the objects that were found up to the last [#mark] may go.
-    boolean isCovered() {
-        if (source.shard().isMetadata() || !policies.restoresToTicks()) {
-            return true;
+    final class Mark {
+        private final long index;
+        private OptionalLong neededEnd = OptionalLong.empty();
+
+        private Mark(long index) {
+            this.index = index;
         }
-        if (neededEnd.isEmpty() && journaler.shippedEndIndex() >= markIndex) {
-            neededEnd = OptionalLong.of(shadow.position().endIndex());
+
+        /// Whether the objects that were found up to this mark may go.
+        boolean isCovered() {
+            if (source.shard().isMetadata() || !policies.restoresToTicks()) {
+                return true;
+            }
+            if (neededEnd.isEmpty() && journaler.shippedEndIndex() >= index) {
+                neededEnd = OptionalLong.of(shadow.position().endIndex());
+            }
+            OptionalLong end = tickEnd;
+            return neededEnd.isPresent()
+                    && end.isPresent()
+                    && end.getAsLong() >= neededEnd.getAsLong();
         }
-        OptionalLong end = tickEnd;
-        return neededEnd.isPresent() && end.isPresent() && end.getAsLong() >= neededEnd.getAsLong();
     }
 }

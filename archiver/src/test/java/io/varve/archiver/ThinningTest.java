@@ -163,6 +163,24 @@ class ThinningTest {
         assertThat(thinned()).doesNotContainAnyElementsOf(early);
     }
 
+    /// Every time up to the next tick means the old one, and has its window.
+    @Test
+    void afterHoursWithoutATickTheWindowOfCopiesCountsFromTheNextOne() throws Exception {
+        cluster.restoresToTicks = true;
+        Taken tick = writeSecret();
+        deleteAllOrders();
+        for (long passed = 0; passed < 4 * HOUR_MS; passed += 5 * MINUTE_MS) {
+            cluster.data.tier.append(busy, 1, 10);
+            cluster.pass(5 * MINUTE_MS);
+        }
+
+        cluster.live(WINDOW_MS - 10 * MINUTE_MS, busy);
+        cluster.assertRestorable(tick);
+
+        cluster.live(3 * HOUR_MS, busy);
+        assertThat(withSecret()).isEmpty();
+    }
+
     @Test
     void aRestoredTopicBorrowsThinnedRecordsWhereTheyAre() throws Exception {
         var _ = writeSecret();

@@ -73,6 +73,10 @@ final class TickedCluster {
 
     final Map<PartitionId, Policy> policies = new HashMap<>();
     RestoreWindow window;
+
+    /// Whether deletions wait for a tick, as they do in a broker.
+    boolean restoresToTicks;
+
     SimulatedShard metadata;
     SimulatedShard data;
     private final ArchiveContext context;
@@ -153,6 +157,11 @@ final class TickedCluster {
                     public RestoreWindow window() {
                         return window;
                     }
+
+                    @Override
+                    public boolean restoresToTicks() {
+                        return restoresToTicks;
+                    }
                 });
     }
 
@@ -204,7 +213,9 @@ final class TickedCluster {
         metadata.tier.appendMetadata(METADATA, ShardTable.record(row).message());
         metadata.tier.appendMetadata(
                 METADATA, new Tick(clock.millis(), 0, ends).record().message());
-        return new Moment.Exact(shard.generation(), ship(metadata));
+        Moment.Exact place = new Moment.Exact(shard.generation(), ship(metadata));
+        data.jobs.open().cover().tickEndsAt(ends.get(shard));
+        return place;
     }
 
     Taken tick() {
