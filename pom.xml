@@ -824,6 +824,13 @@
       </modules>
     </profile>
     <profile>
+      <!-- Error Prone and NullAway. They take minutes, so only .ci/run asks for them by itself. -->
+      <id>lint</id>
+      <modules>
+        <module>lint</module>
+      </modules>
+    </profile>
+    <profile>
       <!--
         Everything but "-Dquick", which makes the program and nothing else: no tests, no checkers, and none of the
         libraries that only those need. bin/varve builds so.
@@ -835,7 +842,6 @@
         </property>
       </activation>
       <modules>
-        <module>lint</module>
         <module>object-store-servers</module>
         <module>object-store-s3proxy</module>
       </modules>

@@ -104,13 +104,13 @@ within() { # seconds command...
 }
 descendants() { for child in $(pgrep -P "$1"); do descendants "$child" && echo "$child"; done; }
 
-# ./mvnw verify, with the benchmarks and the packages. Process tests wait three times as long as on a quiet machine. The
+# ./mvnw verify, with the linter, benchmarks and packages. Process tests wait three times as long as on a quiet machine. The
 # class paths are for bin/fault-test and bin/fuzz.
 #
 # No failure is tried again, with one exception: .ci/timed-out names process tests whose process was late. Those run once
 # more, with the same seed, and the build goes on from there.
 verify() { # seconds option...
-  local maven=(./mvnw -B --fail-at-end '-Pbench,dist' verify dependency:build-classpath -Dmdep.includeScope=test
+  local maven=(./mvnw -B --fail-at-end '-Pbench,dist,lint' verify dependency:build-classpath -Dmdep.includeScope=test
     -Dmdep.outputFile=target/test.classpath "-Dsim.first=$seed" -Dfaults.patience=3 "${@:2}") late
   rm -rf ./*/target/*-reports
   mkdir -p target
