@@ -260,7 +260,14 @@ final class ShardJobs {
         }
         SegmentReplacer replacer = new SegmentReplacer(source, book);
         ShardKnowledge known = new ShardKnowledge(shadow, book, storeClock, checkpointer::newest);
-        Thinner thinner = new Thinner(context, source, policies, known, () -> Objects.requireNonNull(open).cover(), retirement);
+        Thinner thinner =
+                new Thinner(
+                        context,
+                        source,
+                        policies,
+                        known,
+                        () -> Objects.requireNonNull(open).cover(),
+                        retirement);
         Journaler journaler =
                 new Journaler(
                         context.forJournals(),

@@ -65,6 +65,7 @@ public record Sight(HttpUser user) {
 
     private static TimelineView.Row without(TimelineView.Row event, String what) {
         return new TimelineView.Row(
+                event.id(),
                 event.time(),
                 event.kind(),
                 event.topic(),

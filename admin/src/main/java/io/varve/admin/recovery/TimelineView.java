@@ -7,6 +7,7 @@ import io.varve.recovery.point.PointSummary;
 import io.varve.recovery.snapshot.RestorableTimes;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,9 +47,11 @@ public record TimelineView(
         }
     }
 
+    /// @param id for `varve recover undo`
     /// @param at for `--at` and `--as-of`: just before the event; null when that is outside of the
     ///   window
     public record Row(
+            String id,
             String time,
             String kind,
             @Nullable String topic,
@@ -101,6 +104,17 @@ public record TimelineView(
                 timeline.notes());
     }
 
+    public Optional<Row> event(String id) {
+        return events.stream().filter(event -> event.id().equalsIgnoreCase(id.strip())).findFirst();
+    }
+
+    /// The topic that an event has deleted, while it can be undeleted.
+    public Optional<DeletedTopic> deletedBy(Row event) {
+        return deletedTopics.stream()
+                .filter(topic -> event.what().equals("id=" + topic.topicId()))
+                .findFirst();
+    }
+
     /// With at most so many events.
     public TimelineView newest(int limit) {
         int more = Math.max(0, events.size() - limit);
@@ -142,6 +156,7 @@ public record TimelineView(
 
     private static Row row(Event event, Instant oldest) {
         return new Row(
+                event.id(),
                 event.time().toString(),
                 event.kind().label(),
                 event.topic(),

@@ -20,6 +20,7 @@ import picocli.CommandLine.Spec;
             RecoverList.class,
             RecoverPlan.class,
             RecoverRun.class,
+            RecoverUndo.class,
             RecoverConfig.class,
             RecoverVerify.class,
             RecoverRehearse.class,

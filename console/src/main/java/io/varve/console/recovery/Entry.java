@@ -13,7 +13,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -125,18 +124,19 @@ public record Entry(
     /// @param deleted `NAME.ID` by the text of its deletion's event
     private static Entry of(
             TimelineView.Row event, Map<String, String> deleted, boolean hasBroker) {
-        Event.Kind kind =
-                Event.Kind.valueOf(event.kind().toUpperCase(Locale.ROOT).replace('-', '_'));
+        Event.Kind kind = Event.Kind.of(event.kind());
         Look look = look(kind);
         String life =
                 hasBroker && kind == Event.Kind.TOPIC_DELETED ? deleted.get(event.what()) : null;
+        Event.Setting setting = event.setting();
+        boolean undoes = hasBroker && setting != null && !setting.hidesValues();
         // An undelete has the last records too, which the tick before the deletion may lack.
         String link =
                 life != null
                         ? DeletedPages.undelete(life)
-                        : event.at() == null
-                                ? null
-                                : Show.link(subject(event, kind, hasBroker), "at", event.at());
+                        : undoes
+                                ? Show.link(SettingUndoPages.PATH, "event", event.id())
+                                : goBack(event, hasBroker);
         return new Entry(
                 Instant.parse(event.time()),
                 look.lane(),
@@ -146,7 +146,15 @@ public record Entry(
                 event.group(),
                 detail(event, kind),
                 link,
-                link == null ? "Outside the window" : GO_BACK);
+                link == null ? "Outside the window" : undoes ? "Undo this" : GO_BACK);
+    }
+
+    /// The page that goes back to just before an event; null when that is outside the window.
+    static @Nullable String goBack(TimelineView.Row event, boolean hasBroker) {
+        return event.at() == null
+                ? null
+                : Show.link(
+                        subject(event, Event.Kind.of(event.kind()), hasBroker), "at", event.at());
     }
 
     private static String subject(TimelineView.Row event, Event.Kind kind, boolean hasBroker) {

@@ -6,8 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.console.testing.Browser;
 import io.varve.console.testing.ConsoleBroker;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -148,6 +152,38 @@ class RecoveryBrowserTest {
                 .sees("The offsets of 1 group are set.");
 
         assertThat(orders.committed(group, "bills")).contains(8L);
+    }
+
+    @Test
+    @Tag("long")
+    void theFirstOfferForAChangedSettingKeepsTheLaterRecords() throws Exception {
+        orders.create("visits", 30);
+        ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "visits");
+        var longer =
+                new AlterConfigOp(
+                        new ConfigEntry("retention.ms", "999000000"), AlterConfigOp.OpType.SET);
+        broker.admin().incrementalAlterConfigs(Map.of(topic, List.of(longer))).all().get();
+        orders.write("visits", 60);
+
+        browser.open("/recovery?topic=visits")
+                .sees("Setting changed")
+                .click("Undo this")
+                .sees("from 999000000 back to the default")
+                .sees("go back with the records")
+                .check("recovery-undo")
+                .click("Set the earlier value")
+                .sees("retention.ms has its earlier value again.");
+
+        assertThat(
+                        broker.admin()
+                                .describeConfigs(List.of(topic))
+                                .all()
+                                .get()
+                                .get(topic)
+                                .get("retention.ms")
+                                .isDefault())
+                .isTrue();
+        assertThat(orders.read("visits")).hasSize(90);
     }
 
     @Test

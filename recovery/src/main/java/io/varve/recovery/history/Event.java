@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.recovery.history;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /// Something that happened to a cluster, or several things of one kind. Immutable.
@@ -28,6 +33,8 @@ public record Event(
         Instant lastTime,
         long offsets,
         Instant before) {
+    private static final Pattern ID = Pattern.compile("(?i)([0-9a-z]{1,9})-[0-9a-f]{8}");
+
     /// What happened.
     public enum Kind {
         TOPIC_CREATED,
@@ -48,10 +55,44 @@ public record Event(
         public String label() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
+
+        public static Kind of(String label) {
+            return valueOf(label.toUpperCase(Locale.ROOT).replace('-', '_'));
+        }
     }
 
+    /// @param scope `topic`, `group`, `broker`, `cluster` or `client-metrics`
+    /// @param of the name of the topic or whatever has the setting; empty for the cluster
     /// @param from, to null when it is not set
-    public record Setting(String name, @Nullable String from, @Nullable String to) {}
+    public record Setting(
+            String scope, String of, String name, @Nullable String from, @Nullable String to) {
+        static final String HIDDEN = "(hidden)";
+
+        /// The time line shows no value of a secret.
+        public boolean hidesValues() {
+            return HIDDEN.equals(from) || HIDDEN.equals(to);
+        }
+    }
+
+    /// The same in every listing that has the event. It begins with the time, so that nobody must
+    /// read the whole window to find it. A listing may show only some of a group's topics.
+    public String id() {
+        CRC32 subject = new CRC32();
+        subject.update(
+                (setting != null
+                                ? setting.scope() + " " + setting.of() + " " + setting.name()
+                                : kind + " " + (group != null ? group : topic))
+                        .getBytes(StandardCharsets.UTF_8));
+        return "%s-%08x".formatted(Long.toString(time.toEpochMilli(), 36), subject.getValue());
+    }
+
+    /// Empty when the text is no [#id].
+    public static Optional<Instant> timeOf(String id) {
+        Matcher parts = ID.matcher(id.strip());
+        return parts.matches()
+                ? Optional.of(Instant.ofEpochMilli(Long.parseLong(parts.group(1), 36)))
+                : Optional.empty();
+    }
 
     /// One thing. A tick that is complete a millisecond earlier cannot have it.
     static Event at(

@@ -39,7 +39,9 @@ final class Events {
                     event.kind(),
                     event.topic(),
                     event.group(),
-                    setting == null ? "" : setting.name());
+                    setting == null
+                            ? ""
+                            : setting.scope() + " " + setting.of() + " " + setting.name());
         }
     }
 

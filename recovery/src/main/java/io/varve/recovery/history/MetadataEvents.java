@@ -152,7 +152,13 @@ final class MetadataEvents {
         boolean secret = SECRET.matcher(record.name()).matches();
         Event.Setting setting =
                 new Event.Setting(
-                        record.name(), shown(before, secret), shown(record.value(), secret));
+                        type == ConfigResource.Type.BROKER && name.isEmpty()
+                                ? "cluster"
+                                : type.name().toLowerCase(Locale.ROOT).replace('_', '-'),
+                        name,
+                        record.name(),
+                        shown(before, secret),
+                        shown(record.value(), secret));
         String whose =
                 switch (type) {
                     case TOPIC, GROUP -> "";
@@ -175,7 +181,7 @@ final class MetadataEvents {
     }
 
     private static @Nullable String shown(@Nullable String value, boolean secret) {
-        return secret && value != null ? "(hidden)" : value;
+        return secret && value != null ? Event.Setting.HIDDEN : value;
     }
 
     private void noteRetention(Uuid id, String name, long timeMs) {

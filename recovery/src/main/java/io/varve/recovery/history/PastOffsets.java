@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -43,6 +44,15 @@ public record PastOffsets(String group, String knownAt, List<Committed> offsets)
             int partition,
             long offset,
             @Nullable Long restoredEnd) {}
+
+    /// The partitions in which a later time has another offset or none, each as `orders:0`.
+    public List<String> changedBy(PastOffsets later) {
+        Set<Committed> same = Set.copyOf(later.offsets());
+        return offsets.stream()
+                .filter(each -> !same.contains(each))
+                .map(each -> each.topic() + ":" + each.partition())
+                .toList();
+    }
 
     /// Takes the group as it was at the tick before the time, and its commits from there up to the
     /// time, by its coordinator's clock.
