@@ -462,6 +462,22 @@ class ThinningTest {
         assertThat(cluster.run(cluster.truth, tick, options -> options).lost()).isEmpty();
     }
 
+    /// A restore point keeps one version of a manifest, and the window ends at some version.
+    @Test
+    void afterGoingBackTheAuditMissesNoVersionBeforeTheOneOfTheTick() throws Exception {
+        cluster.live(2 * HOUR_MS, orders);
+        cluster.live(HOUR_MS, busy);
+        Taken tick = cluster.tick();
+        List<String> versions = cluster.keys(BucketKeys.manifestPrefix("orders", orders, 1));
+        cluster.live(2 * HOUR_MS, orders);
+        cluster.truth.delete(versions.subList(0, versions.size() - 1));
+
+        assertThat(cluster.run(cluster.truth, tick, options -> options).lost()).isEmpty();
+
+        assertThat(Audit.run(cluster.truth, AuditOptions.of(AuditLevel.NAMES)).findings())
+                .isEmpty();
+    }
+
     @Test
     void aRunThatDiedIsFinishedAlsoIfOldBrokersWroteSegmentsSince() throws Exception {
         cluster.policies.put(orders, keeping(OptionalLong.empty(), 1 << 20, 2 * HOUR_MS));

@@ -187,8 +187,8 @@ final class ManifestAudit {
         String key = listing.manifestKey(before);
         if (!listing.versions().containsKey(before)) {
             boolean older = before.generation() < newest.generation();
-            if (older && lives.rewinds().contains(newest.generation())) {
-                return; // it went with the restore window
+            if (lives.rewinds().stream().anyMatch(rewind -> rewind > before.generation())) {
+                return; // it went with the restore window, or a point kept only the later one
             }
             pass.add(
                     about(
