@@ -24,6 +24,7 @@ def work(bootstrap: str) -> None:
     consumer = Consumer({
         "bootstrap.servers": bootstrap, "group.id": "librdkafka", "auto.offset.reset": "earliest",
         "enable.auto.commit": False, "heartbeat.interval.ms": 500, "reconnect.backoff.max.ms": 1000,
+        "debug": "broker,cgrp",
     })
     consumer.subscribe(["app-requests"])
     while True:

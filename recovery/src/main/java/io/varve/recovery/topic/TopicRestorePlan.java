@@ -130,6 +130,8 @@ public record TopicRestorePlan(
             notes.addAll(TopicPlanner.mountsLeftOut(then, request.choice().names()));
             if (request.naming().inPlace()) {
                 notes.add(RecoveryPlan.READERS_WITHOUT_GROUP);
+                notes.add(
+                        "a replaced topic has a new id, which franz-go does not take: restart the applications that use it");
             }
             List<Item> items = new ArrayList<>();
             Map<Uuid, TopicReaders> readers =
