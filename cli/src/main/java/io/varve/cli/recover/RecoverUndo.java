@@ -149,15 +149,15 @@ final class RecoverUndo implements Callable<Integer> {
                             new SeekTarget.AsOf(before, false, ZoneId.systemDefault()),
                             note -> output.say("warning: " + note));
             String what =
-                    "set %s offsets of group %s back: it reads %s offsets again and skips %s%s"
-                            .formatted(
-                                    plan.partitions().size(),
-                                    group,
-                                    plan.repeated(),
-                                    plan.skipped(),
-                                    plan.active()
-                                            ? "; its members are removed, and join again"
-                                            : "");
+                    "set "
+                            + plan.partitions().size()
+                            + " offsets of group "
+                            + group
+                            + " back: it reads "
+                            + plan.repeated()
+                            + " offsets again and skips "
+                            + plan.skipped()
+                            + (plan.active() ? "; its members are removed, and join again" : "");
             boolean granted = confirmation.granted(output, what);
             if (granted) {
                 seeks.apply(plan);

@@ -4,6 +4,7 @@ package io.varve.recovery.history;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -83,7 +84,9 @@ public record Event(
                                 ? setting.scope() + " " + setting.of() + " " + setting.name()
                                 : kind + " " + (group != null ? group : topic))
                         .getBytes(StandardCharsets.UTF_8));
-        return "%s-%08x".formatted(Long.toString(time.toEpochMilli(), 36), subject.getValue());
+        return Long.toString(time.toEpochMilli(), 36)
+                + "-"
+                + HexFormat.of().toHexDigits((int) subject.getValue());
     }
 
     /// Empty when the text is no [#id].
