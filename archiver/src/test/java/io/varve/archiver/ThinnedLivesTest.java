@@ -67,6 +67,8 @@ class ThinnedLivesTest {
     void everyTickReadsAsItWasWrittenInLivesThatOnceFailed() throws Exception {
         lives(6, 1);
         lives(40, 1);
+        lives(71_852_999, 1);
+        lives(71_853_011, 1);
         lives(405_869_076, 1);
         lives(2_321_426_619L, 1);
 
@@ -78,6 +80,7 @@ class ThinnedLivesTest {
         directBytes = 1_000;
         lives(1, 1);
         census.assertBothEndsOccurred();
+        lives(71_853_048, 1);
     }
 
     @ParameterizedTest

@@ -2,6 +2,7 @@
 package io.varve.recovery.snapshot;
 
 import io.varve.manifest.CorruptObjectException;
+import io.varve.manifest.checkpoint.JournalRef;
 import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.pack.PackTails;
 import io.varve.manifest.pack.SlimSections;
@@ -42,6 +43,16 @@ final class JournalOpener {
     List<ObjectInfo> withThinned(List<ObjectInfo> left, long fromIndex, long untilIndex)
             throws ObjectStoreException {
         return thinned == null ? left : thinned.with(left, fromIndex, untilIndex);
+    }
+
+    /// A journal that a checkpoint names. A replaced leader may have put another one of the same
+    /// size under its key, after it was thinned.
+    JournalTail open(JournalRef ref, @Nullable SlimSections sections) throws ObjectStoreException {
+        JournalTail found = open(ref.key(), ref.bytes(), sections, false);
+        return found instanceof JournalTail.Read read
+                        && read.index().facts().endIndex() != ref.endIndex()
+                ? kept(ref.key(), ref.bytes(), sections).orElse(found)
+                : found;
     }
 
     /// @param sections null for whole ones

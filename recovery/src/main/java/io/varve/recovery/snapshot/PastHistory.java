@@ -33,13 +33,19 @@ import org.apache.kafka.image.MetadataImage;
 /// Reads the shards of a generation up to one tick, and nothing after it: as if the cluster had
 /// been lost when the tick's record reached the bucket. Owner: the planner's thread.
 final class PastHistory {
+    private static final int OLDER_CHECKPOINTS_MAX = 4;
+
     private final ObjectStore store;
     private final Lineage lineage;
     private final Moment.Exact place;
     private final Detail detail;
     private PointedObjects pointed = PointedObjects.NONE;
 
-    private record Read(ShardSurvey survey, ShardHistory history, List<Finding> findings) {}
+    private record Read(ShardSurvey survey, ShardHistory history, List<Finding> findings) {
+        boolean leadsTo(long endIndex) {
+            return history.endIndex() == endIndex && findings.stream().noneMatch(Finding::isLoss);
+        }
+    }
 
     /// @param lineage with the tick's generation as its source
     PastHistory(ObjectStore store, Lineage lineage, Moment.Exact place, Detail detail) {
@@ -154,11 +160,34 @@ final class PastHistory {
                 : Long.MAX_VALUE;
     }
 
-    private Read read(ShardSurvey shard, long endIndex) throws ObjectStoreException {
+    /// A replaced leader may have put a checkpoint late, at an index inside a real journal. The
+    /// real journals then lead to the tick only from an older checkpoint.
+    private Read readToTick(ShardSurvey shard, long endIndex) throws ObjectStoreException {
+        Read first = readFrom(shard, endIndex, pointed.checkpointMax(shard.shard(), endIndex));
+        Read read = first;
+        for (int tries = 0; tries < OLDER_CHECKPOINTS_MAX && !read.leadsTo(endIndex); tries++) {
+            long checkpoint = read.history().checkpointIndex().orElse(0);
+            if (checkpoint == 0) {
+                break;
+            }
+            read = readFrom(shard, endIndex, checkpoint - 1);
+        }
+        return read.leadsTo(endIndex) ? read : first;
+    }
+
+    private Read readFrom(ShardSurvey shard, long endIndex, long checkpointMax)
+            throws ObjectStoreException {
         List<Finding> findings = new ArrayList<>();
         ShardHistory history =
                 new ShardReader(store, lineage.identity().clusterId(), shard, findings, detail)
-                        .readAtEarlier(endIndex, pointed.checkpointMax(shard.shard(), endIndex));
+                        .readAtEarlier(endIndex, checkpointMax);
+        return new Read(shard, history, findings);
+    }
+
+    private Read read(ShardSurvey shard, long endIndex) throws ObjectStoreException {
+        Read read = readToTick(shard, endIndex);
+        ShardHistory history = read.history();
+        List<Finding> findings = read.findings();
         pointed.tell(history);
         if (history.endIndex() != endIndex) {
             findings.add(
@@ -173,6 +202,6 @@ final class PastHistory {
                                     + ", tickIndex="
                                     + endIndex));
         }
-        return new Read(shard, history, findings);
+        return read;
     }
 }

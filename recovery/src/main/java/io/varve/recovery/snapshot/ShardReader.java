@@ -302,8 +302,7 @@ final class ShardReader {
     /// they hold. One that is gone matters only when its records are missing somewhere: coverage is
     /// checked per partition.
     private void readNamedJournals(List<JournalRef> named) throws ObjectStoreException {
-        List<JournalTail> found =
-                tailsOf(named, ref -> kept(opener.open(ref.key(), ref.bytes(), slim, false)));
+        List<JournalTail> found = tailsOf(named, ref -> kept(opener.open(ref, slim)));
         List<String> missing = new ArrayList<>();
         for (int i = 0; i < named.size(); i++) {
             JournalRef ref = named.get(i);
