@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,8 @@ import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.StreamSupport;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
@@ -252,6 +255,20 @@ class RunningClientsTest {
             long end = at().read("jobs").size();
             readUntil.accept(end - 1);
             var _ = worker.commitSync();
+            // The last acknowledgement may have gone with a fetch, for which nobody waits.
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", at().broker().kafka()))) {
+                await().untilAsserted(() ->
+                        assertThat(
+                                        admin.listShareGroupOffsets(
+                                                        Map.of(
+                                                                "jobs",
+                                                                new ListShareGroupOffsetsSpec()))
+                                                .partitionsToOffsetInfo("jobs")
+                                                .get()
+                                                .values())
+                                .filteredOn(Objects::nonNull)
+                                .isNotEmpty());
+            }
             write("jobs", 0, 20);
             long cut = at().cut();
 

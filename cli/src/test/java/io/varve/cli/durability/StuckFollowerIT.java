@@ -19,6 +19,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A follower's disk takes nothing while producers write about 5 MB/s, and each broker has 400 MB
@@ -32,7 +33,8 @@ class StuckFollowerIT {
     private static final int RECORD_BYTES = 50_000;
     private static final int RECORDS_PER_SECOND = 105;
 
-    @TempDir Path folder;
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path folder;
 
     private interface Fault {
         /// @return ends the fault
@@ -67,6 +69,7 @@ class StuckFollowerIT {
     }
 
     private void survive(Path thirdData, Fault fault) throws Exception {
+        System.out.println("the brokers' logs: " + folder);
         SeededRecords records = SeededRecords.of(RECORD_BYTES, RECORD_BYTES + 1);
         try (BrokerNodes cluster = BrokerNodes.in(folder.resolve("cluster"), 3)) {
             List<BrokerNode> nodes = List.of(cluster.node(1), cluster.node(2), cluster.node(3));
@@ -127,14 +130,19 @@ class StuckFollowerIT {
         Awaitility.await(replicas + " replicas in sync")
                 .atMost(LIMIT)
                 .pollInterval(Duration.ofSeconds(1))
-                .until(() ->
-                        Cluster.describe(cluster.node(1).kafka(), List.of("orders")).stream()
-                                .map(topic -> topic.partitions().getFirst())
-                                .allMatch(partition ->
-                                        partition.isr().size() == replicas
-                                                && partition
-                                                        .replicas()
-                                                        .getFirst()
-                                                        .equals(partition.leader())));
+                .until(
+                        () ->
+                                Cluster.describe(cluster.node(1).kafka(), List.of("orders"))
+                                        .stream()
+                                        .map(topic -> topic.partitions().getFirst())
+                                        .toList(),
+                        partitions ->
+                                partitions.stream()
+                                        .allMatch(partition ->
+                                                partition.isr().size() == replicas
+                                                        && partition
+                                                                .replicas()
+                                                                .getFirst()
+                                                                .equals(partition.leader())));
     }
 }
