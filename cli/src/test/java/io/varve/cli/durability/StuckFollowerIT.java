@@ -12,10 +12,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -80,11 +83,16 @@ class StuckFollowerIT {
             try (SeededProducer producer =
                     new SeededProducer(cluster.node(1).kafka(), 0, records, List.of(PARTITION))) {
                 producer.sendAll(100);
-                awaitInSync(cluster, 3);
+                await(
+                        cluster,
+                        "all in sync, broker 1 leads",
+                        now ->
+                                now.isr().size() == 3
+                                        && now.replicas().getFirst().equals(now.leader()));
 
                 try (AutoCloseable _ = fault.begin(cluster)) {
                     producer.start(RECORDS_PER_SECOND);
-                    awaitInSync(cluster, 2);
+                    await(cluster, "two in sync", now -> now.isr().size() == 2);
                     Awaitility.await("all brokers live")
                             .during(STUCK)
                             .atMost(STUCK.plusSeconds(10))
@@ -94,7 +102,8 @@ class StuckFollowerIT {
                 }
                 long writtenBytes = producer.acknowledgedCount() * RECORD_BYTES;
                 long freedNs = System.nanoTime();
-                awaitInSync(cluster, 3);
+                // After an election, broker 1 would lead again only in five minutes.
+                await(cluster, "all in sync again", now -> now.isr().size() == 3);
 
                 System.out.printf(
                         "stuck for %d s, written=%d MB, in sync again after %d s%n",
@@ -125,24 +134,15 @@ class StuckFollowerIT {
         }
     }
 
-    /// Also waits until broker 1 leads the partition.
-    private static void awaitInSync(BrokerNodes cluster, int replicas) {
-        Awaitility.await(replicas + " replicas in sync")
+    private static void await(
+            BrokerNodes cluster, String what, Predicate<TopicPartitionInfo> wanted) {
+        Awaitility.await(what)
                 .atMost(LIMIT)
                 .pollInterval(Duration.ofSeconds(1))
-                .until(
-                        () ->
-                                Cluster.describe(cluster.node(1).kafka(), List.of("orders"))
-                                        .stream()
-                                        .map(topic -> topic.partitions().getFirst())
-                                        .toList(),
-                        partitions ->
-                                partitions.stream()
-                                        .allMatch(partition ->
-                                                partition.isr().size() == replicas
-                                                        && partition
-                                                                .replicas()
-                                                                .getFirst()
-                                                                .equals(partition.leader())));
+                .untilAsserted(() ->
+                        assertThat(Cluster.describe(cluster.node(1).kafka(), List.of("orders")))
+                                .flatExtracting(TopicDescription::partitions)
+                                .singleElement()
+                                .matches(wanted));
     }
 }
