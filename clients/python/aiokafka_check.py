@@ -76,7 +76,17 @@ async def transactions(name):
                 break
 
 
+def print_tasks() -> None:
+    """Says what each task waits for. Most calls of aiokafka have no time limit."""
+    for task in asyncio.all_tasks():
+        step = task.get_coro()
+        while frame := getattr(step, "cr_frame", None):
+            print(task.get_name(), frame.f_code.co_filename, frame.f_lineno, frame.f_code.co_name, flush=True)
+            step = step.cr_await
+
+
 async def main():
+    asyncio.get_running_loop().call_later(60, print_tasks)
     for codec in (None, "gzip", "snappy", "lz4", "zstd"):
         await write_and_read(codec)
     name = topic("aiokafka")
