@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.varve.broker.security.Causes;
@@ -41,6 +42,11 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof SslCloseCompletionEvent end && end.isSuccess()) {
+            // Some clients wait for this answer before they close. The socket stays open, so that
+            // requests that came before the end are still taken.
+            ChannelFuture _ = context.pipeline().get(SslHandler.class).closeOutbound();
+        }
         if (!(event instanceof SslHandshakeCompletionEvent done)) {
             context.fireUserEventTriggered(event);
             return;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.broker.security.TestCertificates;
 import java.io.DataInputStream;
 import java.io.InputStream;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,12 +68,48 @@ final class EncryptedRecordsTest {
         }
     }
 
+    /// Python's asyncio closes so, and waits 30 s for the answer.
+    @Test
+    void aClientThatEndsItsTlsAndKeepsItsSocketIsAnswered() throws Exception {
+        TestCertificates certificates = new TestCertificates(directory);
+        try (KafkaListener listener =
+                        KafkaListener.open(
+                                SecuredListeners.settings("SSL", certificates),
+                                _ -> new CompletableFuture<>(),
+                                new NetworkCounters(),
+                                new ConnectionQuota(10, 10),
+                                new RequestMemory(1 << 20));
+                Socket plain =
+                        new Socket(
+                                listener.localAddress().getAddress(),
+                                listener.localAddress().getPort());
+                SSLSocket client =
+                        (SSLSocket)
+                                sockets(certificates)
+                                        .createSocket(plain, "localhost", plain.getPort(), false)) {
+            client.setSoTimeout(20_000);
+            client.startHandshake();
+
+            client.shutdownOutput();
+
+            assertThat(client.getInputStream().read()).isEqualTo(-1);
+        }
+    }
+
     private static ByteBuffer copy(ByteBuffer bytes) {
         return ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
     }
 
     private static SSLSocket connect(KafkaListener listener, TestCertificates certificates)
             throws Exception {
+        return (SSLSocket)
+                sockets(certificates)
+                        .createSocket(
+                                listener.localAddress().getAddress(),
+                                listener.localAddress().getPort());
+    }
+
+    private static SSLSocketFactory sockets(TestCertificates certificates) throws Exception {
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         try (InputStream in = Files.newInputStream(certificates.trust("trust.p12", "PKCS12"))) {
             trusted.load(in, TestCertificates.PASSWORD.toCharArray());
@@ -81,10 +119,6 @@ final class EncryptedRecordsTest {
         trust.init(trusted);
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(null, trust.getTrustManagers(), null);
-        return (SSLSocket)
-                tls.getSocketFactory()
-                        .createSocket(
-                                listener.localAddress().getAddress(),
-                                listener.localAddress().getPort());
+        return tls.getSocketFactory();
     }
 }
