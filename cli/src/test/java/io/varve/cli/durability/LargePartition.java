@@ -56,9 +56,7 @@ final class LargePartition {
                 BrokerNode second = broker("second")) {
             step("restore with an offset gap", () -> beginBehindAGap(first));
             step("merge small segments", () -> merge(first));
-            step(
-                    "produce",
-                    () -> records.write(first.kafka(), bytes / NumberedRecords.VALUE_BYTES));
+            step("produce", () -> produce(first));
             step("write the last segments", () -> archive(first));
             step("repair the largest segment", () -> repair(first));
             step("undelete", () -> undelete(first));
@@ -139,6 +137,16 @@ final class LargePartition {
                 () -> Files.size(largestSegment(broker)) > 100L * NumberedRecords.VALUE_BYTES);
     }
 
+    /// Direct segments end at 128 MiB, so the second half goes through journals into full ones.
+    private void produce(BrokerNode broker) throws Exception {
+        long half = bytes / NumberedRecords.VALUE_BYTES / 2;
+        records.write(broker.kafka(), half);
+        archive(broker);
+        assertThat(broker.stop()).isZero();
+        broker.with("archive.direct.bytes", "0").start();
+        records.write(broker.kafka(), half);
+    }
+
     private void archive(BrokerNode broker) throws Exception {
         var _ =
                 Cluster.json(
@@ -161,7 +169,7 @@ final class LargePartition {
         Path largest = largestSegment(broker);
         assertThat(Files.size(largest))
                 .as("a full segment")
-                .isGreaterThan(Math.min(bytes, ObjectStore.MAX_OBJECT_BYTES) * 9 / 10);
+                .isGreaterThan(Math.min(bytes / 2, ObjectStore.MAX_OBJECT_BYTES) * 9 / 10);
         Files.delete(largest);
         assertThat(run("audit", "--bucket", broker.bucketUrl()).exitCode())
                 .as("audit without a segment")
