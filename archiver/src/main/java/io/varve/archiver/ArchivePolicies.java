@@ -2,6 +2,7 @@
 package io.varve.archiver;
 
 import io.varve.manifest.PartitionId;
+import io.varve.manifest.metadata.HiddenOffsets;
 import io.varve.manifest.metadata.RestoreWindow;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,11 @@ public interface ArchivePolicies {
     /// Whether every broker of the cluster can read a journal that names direct segments.
     default boolean allReadDirectSegments() {
         return true;
+    }
+
+    /// The offsets that readers do not get. Compaction lets none of them replace an older record.
+    default HiddenOffsets hidden(PartitionId partition) {
+        return HiddenOffsets.NONE;
     }
 
     /// How long the bucket keeps what is removed. Cheap; ask it with the broker's own clock.

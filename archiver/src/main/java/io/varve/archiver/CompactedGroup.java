@@ -268,7 +268,7 @@ final class CompactedGroup implements AutoCloseable {
     }
 
     private StepResult replace() throws IOException {
-        switch (replacer.replace(new Replacement(manifest.id(), segments, made, REASON))) {
+        switch (replacer.replace(new Replacement(manifest, segments, made, REASON))) {
             case Outcome.Busy _ -> {
                 return new StepResult.Waiting(ManifestBook.BUSY_MS);
             }

@@ -6,6 +6,7 @@ import io.varve.archiver.compact.NewestOffsets;
 import io.varve.manifest.ShardId;
 import io.varve.manifest.batch.BatchHeader;
 import io.varve.manifest.batch.Batches;
+import io.varve.manifest.metadata.HiddenOffsets;
 import io.varve.manifest.pack.SectionReader;
 import io.varve.manifest.partition.ManifestStore;
 import io.varve.manifest.partition.PageRef;
@@ -34,6 +35,7 @@ final class CompactionRound implements AutoCloseable {
     private final TemporaryRoom temporary;
     private final CompactionChoice.Due due;
     private final NewestOffsets newest;
+    private final HiddenOffsets hidden;
     private PartitionManifest manifest;
 
     /// Next offset to look at, behind the segment that is being read.
@@ -56,7 +58,9 @@ final class CompactionRound implements AutoCloseable {
             ManifestBook book,
             SegmentReplacer replacer,
             TemporaryRoom temporary,
-            CompactionChoice.Due due) {
+            CompactionChoice.Due due,
+            HiddenOffsets hidden) {
+        this.hidden = hidden;
         this.context = context;
         this.shard = shard;
         this.book = book;
@@ -120,7 +124,7 @@ final class CompactionRound implements AutoCloseable {
             mapping = open;
         } else if (open.hasNext()) {
             for (BatchHeader batch : Batches.in(open.next())) {
-                if (!newest.add(batch)) {
+                if (!newest.add(batch, !hidden.contains(batch.baseOffset()))) {
                     allLearned();
                     return;
                 }

@@ -126,7 +126,13 @@ final class Compactor implements Stepper {
                 }
                 round =
                         new CompactionRound(
-                                context, source.shard(), book, replacer, temporary, due.get());
+                                context,
+                                source.shard(),
+                                book,
+                                replacer,
+                                temporary,
+                                due.get(),
+                                policies.hidden(id));
             }
         }
         begunAtMs = context.clock().millis();

@@ -59,7 +59,7 @@ final class Merger implements Stepper {
     /// @param stored whether the object is in the bucket
     private record Merge(
             HotPartition hot,
-            ManifestRef manifest,
+            PartitionManifest manifest,
             List<SegmentEntry> small,
             JoinedSegment object,
             boolean stored) {
@@ -122,7 +122,7 @@ final class Merger implements Stepper {
             round.remove(id);
         }
         if (given != null) {
-            done.put(given.hot().id(), given.manifest());
+            done.put(given.hot().id(), given.manifest().ref());
         }
         return new StepResult.Failed(why + ": partition=" + id, e);
     }
@@ -181,7 +181,7 @@ final class Merger implements Stepper {
             return false;
         }
         JoinedSegment object = new JoinedSegment(context, source.shard(), manifest, small);
-        merge = new Merge(hot, manifest.ref(), small, object, false);
+        merge = new Merge(hot, manifest, small, object, false);
         return true;
     }
 
@@ -217,7 +217,7 @@ final class Merger implements Stepper {
         SegmentReplacer.Outcome outcome =
                 replacer.replace(
                         new SegmentReplacer.Replacement(
-                                ready.hot().id(),
+                                ready.manifest(),
                                 ready.small(),
                                 List.of(ready.object().entry()),
                                 REASON));

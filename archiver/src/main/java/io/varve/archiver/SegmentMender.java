@@ -140,7 +140,7 @@ final class SegmentMender {
             Outcome outcome =
                     replacer.replace(
                             new Replacement(
-                                    running.manifest().id(),
+                                    running.manifest(),
                                     List.of(running.old()),
                                     List.of(running.segment().entry()),
                                     REASON));

@@ -24,11 +24,12 @@ final class SegmentReplacer {
     private final ShardSource source;
     private final ManifestBook book;
 
+    /// @param seen the version from which the new segments were made
     /// @param removed adjacent segments, as the manifest names them
     /// @param added segments from the base of the first to the end of the last of them
     /// @param reason for people: why the old objects go
     record Replacement(
-            PartitionId partition,
+            PartitionManifest seen,
             List<SegmentEntry> removed,
             List<SegmentEntry> added,
             String reason) {}
@@ -53,7 +54,7 @@ final class SegmentReplacer {
     /// @throws ObjectStoreException try again: a version that was written all the same is
     ///   recognised
     Outcome replace(Replacement replacement) throws ObjectStoreException {
-        PartitionId id = replacement.partition();
+        PartitionId id = replacement.seen().id();
         if (!book.claim(id)) {
             return new Outcome.Busy();
         }
@@ -68,7 +69,9 @@ final class SegmentReplacer {
     private Outcome replace(Replacement replacement, HotPartition hot) throws ObjectStoreException {
         PartitionManifest before = book.ofThisGeneration(hot);
         PartitionManifest now = before;
-        if (names(before, replacement.removed())) {
+        // Compaction drops what is below the log start, and must begin with the first segment.
+        boolean startWentBack = before.logStart() < replacement.seen().logStart();
+        if (!startWentBack && names(before, replacement.removed())) {
             now = ManifestBook.manifestOf(book.commit(before, List.of(delta(replacement))));
         }
         var _ = tellNewest(hot); // also of an earlier leader's replacement that won

@@ -47,6 +47,9 @@ final class SegmentedRanges {
                 seen.add(new Range(name.baseOffset(), name.endOffset()));
             }
         }
+        // Records that were put back may have been deleted before their first segment.
+        seen.replaceAll(range ->
+                new Range(Math.max(range.baseOffset(), manifest.putBackEnd()), range.endOffset()));
         ranges.compute(
                 manifest.id(),
                 (_, known) ->

@@ -171,6 +171,12 @@ public final class ShardArchiver implements AutoCloseable {
         }
     }
 
+    /// Empty until the shard's state was read from the bucket.
+    public Optional<PutBacks> putBacks() {
+        return Optional.ofNullable(jobs.open())
+                .map(open -> new PutBacks(source, open.book(), id -> archiveNow(List.of(id))));
+    }
+
     /// Writes a checkpoint now, if anything was journaled since the last.
     ///
     /// @return the floor after that; fails when this leadership ends before

@@ -3,6 +3,7 @@ package io.varve.archiver;
 
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.ShardId;
+import io.varve.manifest.pack.ControlFact;
 import io.varve.manifest.state.PartitionState.ManifestRef;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -77,6 +78,14 @@ public interface ShardSource {
 
     /// Moves the partition's first offset, through Raft. Returns when applied.
     void moveLogStart(PartitionId partition, long logStart) throws CommandFailedException;
+
+    /// Lowers the partition's first offset, through Raft. Returns when it is applied or refused.
+    ///
+    /// @param from the first offset that the partition must have until then
+    /// @return false when it is refused
+    /// @throws CommandFailedException the outcome is unknown
+    boolean putBack(PartitionId partition, long from, ControlFact.PutBack fact)
+            throws CommandFailedException;
 
     /// Makes the checkpoint at `endIndex` the floor, through Raft. Returns when applied.
     void raiseFloor(long endIndex, long term) throws CommandFailedException;

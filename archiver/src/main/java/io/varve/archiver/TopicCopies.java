@@ -59,6 +59,7 @@ final class TopicCopies implements Stepper {
                 case ControlFact.Closed closed -> waiting.remove(section.partition());
                 case ControlFact.LogStartMoved moved -> {}
                 case ControlFact.Adopted adopted -> {}
+                case ControlFact.PutBack back -> {}
             }
         } finally {
             lock.unlock();

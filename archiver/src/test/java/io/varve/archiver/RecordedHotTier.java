@@ -179,6 +179,9 @@ final class RecordedHotTier {
             case ControlFact.Adopted adopted ->
                     ledgers.get(control.partition())
                             .adopt(adopted.logStart(), adopted.manifest(), adopted.epochs());
+            case ControlFact.PutBack back ->
+                    ledgers.get(control.partition())
+                            .putBack(back.logStart(), back.manifest(), back.epochs());
             case ControlFact.Closed closed -> ledgers.remove(control.partition());
         }
     }
@@ -491,6 +494,18 @@ final class RecordedHotTier {
                             partition,
                             ledgers.get(partition).topicName(),
                             new ControlFact.LogStartMoved(logStart)));
+        }
+
+        @Override
+        public boolean putBack(PartitionId partition, long from, ControlFact.PutBack fact)
+                throws CommandFailedException {
+            command("putBack " + partition + " " + fact.logStart());
+            checkOpen(partition);
+            if (ledgers.get(partition).logStart() != from) {
+                return false;
+            }
+            commit(new CommittedFrame.Control(partition, ledgers.get(partition).topicName(), fact));
+            return true;
         }
 
         @Override

@@ -184,6 +184,9 @@ final class SimulationChecks {
                                             opened.startOffset()));
                     case ControlFact.LogStartMoved moved ->
                             ledgers.get(control.partition()).moveLogStart(moved.logStart());
+                    case ControlFact.PutBack back ->
+                            ledgers.get(control.partition())
+                                    .putBack(back.logStart(), back.manifest(), back.epochs());
                     case ControlFact.Adopted adopted ->
                             ledgers.get(control.partition())
                                     .adopt(

@@ -129,13 +129,32 @@ class RecoverUndoTest {
     }
 
     @Test
+    void deletedRecordsComeBackInFrontOfLaterOnes() throws Exception {
+        at.done("topic create front --partitions 1");
+        at.write("front", "a", "b");
+        var _ = at.cut();
+        at.deleteRecords("front", 2);
+        at.write("front", "c");
+
+        JsonNode undone =
+                at.json(
+                        "recover-leave-out",
+                        "recover undo --yes " + ids("records-deleted", "front").getFirst());
+
+        assertThat(undone.at("/report/topics/0/offsets").asLong()).isEqualTo(2);
+        assertThat(at.read("front")).containsExactly("a@0", "b@1", "c@2");
+    }
+
+    @Test
     void whatWouldCostRecordsIsRefusedWithTheCommandThatDoesIt() throws Exception {
         at.done("topic create trimmed --partitions 1");
         at.write("trimmed", "a", "b");
         var _ = at.cut();
         at.deleteRecords("trimmed", 1);
 
-        assertThat(at.refused("recover undo --yes " + ids("records-deleted", "trimmed").getFirst()))
+        at.done("topic add-partitions trimmed -n 1");
+
+        assertThat(at.refused("recover undo --yes " + ids("topic-grown", "trimmed").getFirst()))
                 .contains("varve recover run --topic trimmed --at 20");
         assertThat(at.refused("recover undo --yes " + ids("topic-created", "trimmed").getFirst()))
                 .contains("varve topic delete trimmed");

@@ -38,7 +38,7 @@ record TopicClients(OneBroker broker, Path bucket) {
         String where =
                 command.matches("(recover|audit|bucket) .*") ? " --bucket " + bucket.toUri() : "";
         String who =
-                command.matches("(recover plan|audit|bucket) .*")
+                command.matches("(recover plan|recover list|recover rehearse|audit|bucket) .*")
                         ? ""
                         : " --bootstrap " + broker.kafka();
         return Run.of((command + where + who).split(" ", -1));
@@ -89,6 +89,52 @@ record TopicClients(OneBroker broker, Path bucket) {
         try (KafkaProducer<String, String> producer = producer(Map.of())) {
             send(producer, topic, values);
         }
+    }
+
+    /// Each is `key=value`, or a key alone for a tombstone.
+    void put(String topic, String... entries) {
+        try (KafkaProducer<String, String> producer = producer(Map.of())) {
+            for (String entry : entries) {
+                String[] parts = entry.split("=", 2);
+                var _ =
+                        producer.send(
+                                new ProducerRecord<>(
+                                        topic, 0, parts[0], parts.length == 1 ? null : parts[1]));
+            }
+        }
+    }
+
+    /// The newest value of each key of partition 0.
+    Map<String, String> table(String topic, String isolation) {
+        TopicPartition partition = new TopicPartition(topic, 0);
+        Map<String, String> table = new HashMap<>();
+        try (KafkaConsumer<String, String> consumer =
+                consumer(Map.of("isolation.level", isolation))) {
+            consumer.assign(List.of(partition));
+            consumer.seekToBeginning(List.of(partition));
+            long end = consumer.endOffsets(List.of(partition)).getOrDefault(partition, 0L);
+            await().pollInSameThread()
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(() -> {
+                        consumer.poll(Duration.ofMillis(20))
+                                .forEach(record ->
+                                        table.compute(record.key(), (_, _) -> record.value()));
+                        return consumer.position(partition) >= end;
+                    });
+        }
+        return table;
+    }
+
+    /// The id of a topic's newest event of one kind.
+    String event(String topic, String kind) throws IOException {
+        return json("recover-list", "recover list --topic " + topic)
+                .get("events")
+                .valueStream()
+                .filter(event -> event.get("kind").asText().equals(kind))
+                .toList()
+                .getLast()
+                .get("id")
+                .asText();
     }
 
     KafkaConsumer<String, String> consumer(Map<String, Object> more) {

@@ -71,6 +71,7 @@ public record Sight(HttpUser user) {
                 event.topic(),
                 event.group(),
                 null,
+                event.stretch(),
                 what,
                 event.count(),
                 event.lastTime(),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.admin.recovery;
 
+import io.varve.manifest.metadata.HiddenStretch;
 import io.varve.recovery.history.Event;
 import io.varve.recovery.history.Timeline;
 import io.varve.recovery.point.PointSummary;
@@ -57,6 +58,7 @@ public record TimelineView(
             @Nullable String topic,
             @Nullable String group,
             Event.@Nullable Setting setting,
+            HiddenStretch.@Nullable Times stretch,
             String what,
             long count,
             String lastTime,
@@ -162,6 +164,7 @@ public record TimelineView(
                 event.topic(),
                 event.group(),
                 event.setting(),
+                event.stretch(),
                 event.what(),
                 event.count(),
                 event.lastTime().toString(),

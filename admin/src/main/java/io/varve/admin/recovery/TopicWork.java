@@ -43,7 +43,7 @@ interface TopicWork {
             return ask(broker, path + "/run", request, Outcome.class);
         }
 
-        static <T> T ask(BrokerApi broker, String path, TopicRequest request, Class<T> type)
+        static <T> T ask(BrokerApi broker, String path, Object request, Class<T> type)
                 throws CommandFailure {
             byte[] body =
                     TopicRestoreView.JSON

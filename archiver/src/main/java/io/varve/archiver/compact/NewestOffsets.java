@@ -68,12 +68,17 @@ public final class NewestOffsets {
     /// @return false when they do not fit: this batch and all behind it wait for the next pass
     /// @throws CorruptBatchException its records cannot be read
     public boolean add(BatchHeader batch) {
+        return add(batch, true);
+    }
+
+    /// @param counts false for a batch that readers do not get
+    public boolean add(BatchHeader batch, boolean counts) {
         Batches.verifyRecords(batch);
         if (!hasRoomFor(batch.recordCount())) {
             return false;
         }
         MutableRecordBatch records = Batches.records(batch.bytes()).batches().iterator().next();
-        if (!transactions.isDone(records) && !batch.isControl()) {
+        if (!transactions.isDone(records) && !batch.isControl() && counts) {
             try (CloseableIterator<Record> each = records.streamingIterator(decompression)) {
                 while (each.hasNext()) {
                     Record record = each.next();

@@ -7,6 +7,7 @@ import io.varve.broker.metadata.ClusterMetadata;
 import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.VersionTooNewException;
+import io.varve.manifest.metadata.PutBackRow;
 import io.varve.manifest.metadata.RestoreWindow;
 import io.varve.manifest.metadata.RestoredRow;
 import io.varve.objectstore.ObjectStore;
@@ -69,7 +70,8 @@ public final class TopicHoldsDuty {
         image.topics()
                 .topicsById()
                 .forEach((id, topic) -> {
-                    if (RestoredRow.of(image.configs(), new PartitionId(id, 0)).isPresent()) {
+                    if (RestoredRow.of(image.configs(), new PartitionId(id, 0)).isPresent()
+                            || PutBackRow.isIn(image.configs(), id)) {
                         restored.put(id, topic.name());
                     }
                 });

@@ -178,7 +178,9 @@ public record TopicRestoreJob(
                                     .toList(),
                             RetentionGuards.of(source, from.settings(), from.topic()),
                             Optional.of(topic.fromId()),
-                            item.readers().shareGroups()));
+                            item.readers().shareGroups(),
+                            from.topic()
+                                    .stretchesFor(topic.id(), from.settings().image().configs())));
         }
         return new TopicsToRestore(
                 run, topics, replaced(), TopicRestoreView.JSON.writeValueAsString(outcome));

@@ -7,6 +7,7 @@ import io.varve.broker.log.ShardCommand.ClosePartition;
 import io.varve.broker.log.ShardCommand.MoveLogStart;
 import io.varve.broker.log.ShardCommand.OpenPartition;
 import io.varve.broker.log.ShardCommand.OpenRestored;
+import io.varve.broker.log.ShardCommand.PutBack;
 import io.varve.broker.log.ShardCommand.RaiseFloor;
 import io.varve.broker.log.ShardCommand.SetArchived;
 import io.varve.manifest.CorruptObjectException;
@@ -47,6 +48,7 @@ final class FrameTableCodec {
     private static final byte RAISE_FLOOR = 6;
     private static final byte BARRIER = 7;
     private static final byte OPEN_RESTORED = 8;
+    private static final byte PUT_BACK = 9;
     private static final int EPOCH_BYTES = 12;
 
     private FrameTableCodec() {}
@@ -85,6 +87,8 @@ final class FrameTableCodec {
             case CommandSlice(ChangeTopic c) -> ID_BYTES + sizeOf(c.topicRecordJson());
             case CommandSlice(MoveLogStart c) -> ID_BYTES + 8;
             case CommandSlice(SetArchived c) -> ID_BYTES + 8 + 4 + 8;
+            case CommandSlice(PutBack c) ->
+                    ID_BYTES + 8 + 8 + 4 + 8 + 4 + EPOCH_BYTES * c.epochs().size();
             case CommandSlice(RaiseFloor c) -> 16;
             case CommandSlice(Barrier c) -> 8;
         };
@@ -104,6 +108,10 @@ final class FrameTableCodec {
                 out.putInt(c.baseEpoch()).putLong(c.startOffset());
             }
             case CommandSlice(OpenRestored c) -> putRestored(out, c);
+            case CommandSlice(PutBack c) -> {
+                putId(out.put(PUT_BACK), c.id());
+                putRecords(out.putLong(c.from()).putLong(c.logStart()), c.manifest(), c.epochs());
+            }
             case CommandSlice(ClosePartition c) -> {
                 putId(out.put(CLOSE), c.id());
                 putText(out, c.reason());
@@ -133,9 +141,13 @@ final class FrameTableCodec {
         putText(out, c.topicName());
         putText(out, c.topicRecordJson());
         out.putInt(c.baseEpoch()).putLong(c.logStart()).putLong(c.endOffset());
-        out.putInt(c.manifest().generation()).putLong(c.manifest().version());
-        out.putInt(c.epochs().size());
-        c.epochs().forEach(start -> out.putInt(start.epoch()).putLong(start.startOffset()));
+        putRecords(out, c.manifest(), c.epochs());
+    }
+
+    private static void putRecords(ByteBuffer out, ManifestRef manifest, List<EpochStart> epochs) {
+        out.putInt(manifest.generation()).putLong(manifest.version());
+        out.putInt(epochs.size());
+        epochs.forEach(start -> out.putInt(start.epoch()).putLong(start.startOffset()));
     }
 
     private static OpenRestored restored(ByteBuffer in) {
@@ -221,6 +233,14 @@ final class FrameTableCodec {
                             new OpenPartition(
                                     id(in), text(in), text(in), in.getInt(), in.getLong()));
             case OPEN_RESTORED -> new CommandSlice(restored(in));
+            case PUT_BACK ->
+                    new CommandSlice(
+                            new PutBack(
+                                    id(in),
+                                    in.getLong(),
+                                    in.getLong(),
+                                    new ManifestRef(in.getInt(), in.getLong()),
+                                    epochs(in)));
             case CLOSE -> new CommandSlice(new ClosePartition(id(in), text(in)));
             case CHANGE_TOPIC -> new CommandSlice(new ChangeTopic(id(in), text(in)));
             case MOVE_LOG_START -> new CommandSlice(new MoveLogStart(id(in), in.getLong()));

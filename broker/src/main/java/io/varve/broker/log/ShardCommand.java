@@ -65,6 +65,18 @@ public sealed interface ShardCommand {
     /// Records below `logStart` are deleted.
     record MoveLogStart(PartitionId id, long logStart) implements ShardCommand {}
 
+    /// Deleted records are back from `logStart` on, as this manifest version says. Refused unless
+    /// the partition begins at `from`.
+    ///
+    /// @param epochs leader epochs of those records
+    record PutBack(
+            PartitionId id, long from, long logStart, ManifestRef manifest, List<EpochStart> epochs)
+            implements ShardCommand {
+        public PutBack {
+            epochs = List.copyOf(epochs);
+        }
+    }
+
     /// Segment objects hold everything below `archivedEnd`, as this manifest version says.
     record SetArchived(PartitionId id, long archivedEnd, ManifestRef manifest)
             implements ShardCommand {}

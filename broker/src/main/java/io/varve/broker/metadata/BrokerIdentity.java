@@ -50,6 +50,7 @@ public record BrokerIdentity(
                         ArchiveAckSupport.FEATURE,
                         DirectSegmentSupport.FEATURE,
                         MountChanges.FEATURE,
+                        UndoChanges.FEATURE,
                         LinkSupport.FEATURE));
     }
 }

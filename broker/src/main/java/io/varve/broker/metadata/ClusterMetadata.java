@@ -5,6 +5,7 @@ import io.varve.broker.config.DynamicDefaults;
 import io.varve.broker.state.ShardListener;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.metadata.ClusterSettings;
+import io.varve.manifest.metadata.HiddenOffsets;
 import io.varve.manifest.metadata.MetadataFold;
 import io.varve.manifest.metadata.PartitionMove;
 import io.varve.manifest.metadata.ShardDirectories;
@@ -18,6 +19,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
@@ -49,6 +51,7 @@ public final class ClusterMetadata {
     private record Waiter(long endOffset, CompletableFuture<MetadataImage> future) {}
 
     private final MountedViews mounted = new MountedViews(this::image);
+    private final HiddenView hidden = new HiddenView(this::image);
     private final ReentrantLock lock = new ReentrantLock();
     private MetadataFold fold = MetadataFold.empty(); // apply thread
     private final List<MetadataListener> listeners = new ArrayList<>(); // under lock
@@ -154,6 +157,11 @@ public final class ClusterMetadata {
 
     public MountedViews mounted() {
         return mounted;
+    }
+
+    /// The offsets that are left out of each partition. Cheap enough for every fetch.
+    public Function<PartitionId, HiddenOffsets> hidden() {
+        return hidden::of;
     }
 
     /// The newest image.
@@ -285,7 +293,7 @@ public final class ClusterMetadata {
                                 shard.getAsInt()));
     }
 
-    static OptionalInt shardOf(PartitionRegistration registration) {
+    public static OptionalInt shardOf(PartitionRegistration registration) {
         return registration.directories.length == 0
                 ? OptionalInt.empty()
                 : ShardDirectories.shardOf(registration.directories[0]);

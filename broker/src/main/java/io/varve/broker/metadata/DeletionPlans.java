@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.metadata;
 
+import io.varve.manifest.metadata.HiddenStretch;
 import io.varve.manifest.metadata.LinkedTopic;
 import io.varve.manifest.metadata.MountRow;
 import io.varve.manifest.metadata.PartitionMove;
+import io.varve.manifest.metadata.PutBackRow;
 import io.varve.manifest.metadata.RestoredRow;
 import io.varve.manifest.metadata.RetentionGuard;
 import java.util.ArrayList;
@@ -66,6 +68,11 @@ final class DeletionPlans {
                 records.addAll(RestoredRow.forgotten(image.configs(), topic.id()));
                 records.addAll(LinkedTopic.forgotten(image.configs(), topic.id()));
                 records.addAll(MountRow.forgotten(image.configs(), topic.id()));
+                records.addAll(PutBackRow.forgotten(image.configs(), topic.id()));
+                if (MountRow.isMounted(image.configs(), topic.id())) {
+                    records.addAll(
+                            HiddenStretch.forgotten(HiddenStretch.of(image.configs(), topic.id())));
+                }
                 records.addAll(RetentionGuard.forgotten(image.configs(), topic.id()));
                 results.add(TopicResult.done(topic.name(), topic.id()));
             }

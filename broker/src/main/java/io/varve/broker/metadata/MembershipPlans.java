@@ -58,7 +58,8 @@ final class MembershipPlans {
         return Stream.of(
                         ArchiveAckSupport.checkBroker(image, broker),
                         LinkSupport.checkBroker(image, broker),
-                        MountChanges.checkBroker(image, broker))
+                        MountChanges.checkBroker(image, broker),
+                        UndoChanges.checkBroker(image, broker))
                 .filter(ApiError::isFailure)
                 .findFirst()
                 .orElse(ApiError.NONE);

@@ -2,6 +2,7 @@
 package io.varve.broker.metadata;
 
 import io.varve.manifest.PartitionId;
+import io.varve.manifest.metadata.HiddenStretch;
 import io.varve.manifest.metadata.MountPlace;
 import io.varve.manifest.metadata.MountRow;
 import java.util.ArrayList;
@@ -32,7 +33,19 @@ public final class MountChanges {
     ///
     /// @param places by partition
     /// @param configs of the topic in this cluster
-    public record Mount(MountRow row, List<MountPlace> places, Map<String, String> configs) {
+    /// @param hidden what the writer has left out; its topic ids do not count
+    public record Mount(
+            MountRow row,
+            List<MountPlace> places,
+            Map<String, String> configs,
+            List<HiddenStretch> hidden) {
+        public Mount {
+            hidden =
+                    hidden.stream()
+                            .map(stretch -> stretch.inTopic(Uuid.ZERO_UUID, _ -> Long.MAX_VALUE))
+                            .toList();
+        }
+
         public static Optional<Mount> of(MetadataImage image, Uuid id) {
             return MountRow.of(image.configs(), id)
                     .map(row ->
@@ -40,7 +53,8 @@ public final class MountChanges {
                                     row,
                                     MountPlace.all(image.configs(), id),
                                     ClusterMetadata.topicConfigs(
-                                            image, image.topics().getTopic(id).name())));
+                                            image, image.topics().getTopic(id).name()),
+                                    HiddenStretch.of(image.configs(), id)));
         }
     }
 
@@ -136,6 +150,15 @@ public final class MountChanges {
                         records.add(
                                 Records.config(
                                         ConfigResource.Type.TOPIC.id(), topic.name(), key, value)));
+        List<HiddenStretch> known = HiddenStretch.of(image.configs(), topic.id());
+        List<HiddenStretch> wanted =
+                mount.hidden().stream()
+                        .map(stretch -> stretch.inTopic(topic.id(), _ -> Long.MAX_VALUE))
+                        .toList();
+        if (!known.equals(wanted)) {
+            records.addAll(HiddenStretch.forgotten(known));
+            records.addAll(HiddenStretch.records(wanted));
+        }
         return new Plan<>(records, plan.result());
     }
 

@@ -2,6 +2,7 @@
 package io.varve.broker.metadata;
 
 import io.varve.manifest.PartitionId;
+import io.varve.manifest.metadata.HiddenStretch;
 import io.varve.manifest.metadata.RestoreOutcomes;
 import io.varve.manifest.metadata.RestoredRow;
 import java.util.ArrayList;
@@ -70,6 +71,7 @@ final class RestorePlans {
                                                     new PartitionId(topic.id(), number),
                                                     group,
                                                     offset))));
+            records.addAll(HiddenStretch.records(topic.hidden()));
             results.addAll(step.result());
         }
         all.addAll(results);
@@ -103,6 +105,11 @@ final class RestorePlans {
         if (wanted.topics().stream().anyMatch(topic -> Topic.isInternal(topic.name()))) {
             return Optional.of(
                     "the name of an internal topic cannot be restored by itself: give --as");
+        }
+        ApiError older = UndoChanges.checkCluster(image);
+        if (older.isFailure()
+                && wanted.topics().stream().anyMatch(topic -> !topic.hidden().isEmpty())) {
+            return Optional.of(older.messageWithFallback());
         }
         return wanted.replaced().stream()
                 .filter(id -> image.topics().getTopic(id) == null)

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.varve.manifest.metadata.HiddenStretch;
 import io.varve.manifest.metadata.RestoredRow;
 import io.varve.manifest.metadata.RetentionGuard;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import org.apache.kafka.common.Uuid;
 /// @param partitions how each one opens, by number
 /// @param from the topic that it is restored from, as `fromTopicId`; older versions name none
 /// @param shareStarts where share groups begin, by group and partition
+/// @param hidden what is left out of it, as `leftOut`
 public record TopicToRestore(
         String name,
         Uuid id,
@@ -37,7 +39,8 @@ public record TopicToRestore(
         List<RestoredRow> partitions,
         Optional<RetentionGuard> guard,
         Optional<Uuid> from,
-        Map<String, Map<Integer, Long>> shareStarts) {
+        Map<String, Map<Integer, Long>> shareStarts,
+        List<HiddenStretch> hidden) {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final TypeReference<Map<String, Map<Integer, Long>>> SHARE_STARTS =
             new TypeReference<>() {};
@@ -68,7 +71,8 @@ public record TopicToRestore(
                 partitions,
                 guard,
                 Optional.empty(),
-                Map.of());
+                Map.of(),
+                List.of());
     }
 
     NewTopic asNewTopic() {
@@ -95,6 +99,9 @@ public record TopicToRestore(
         if (!shareStarts.isEmpty()) {
             node.set("shareStarts", JSON.valueToTree(shareStarts));
         }
+        if (!hidden.isEmpty()) {
+            node.set("leftOut", JSON.valueToTree(HiddenStretch.toRows(hidden)));
+        }
         return node;
     }
 
@@ -118,6 +125,10 @@ public record TopicToRestore(
                 .forEach(config -> configs.put(config.getKey(), config.getValue().asText()));
         List<RestoredRow> partitions = new ArrayList<>();
         node.path("partitions").forEach(row -> partitions.add(RestoredRow.fromLine(row.asText())));
+        Map<String, String> hidden = new TreeMap<>();
+        node.path("leftOut")
+                .properties()
+                .forEach(row -> hidden.put(row.getKey(), row.getValue().asText()));
         if (!node.path("name").isTextual() || !node.path("topicId").isTextual()) {
             throw new IllegalArgumentException("topic to restore has no name or no topicId");
         }
@@ -133,6 +144,7 @@ public record TopicToRestore(
                 Optional.ofNullable(node.path("fromTopicId").textValue()).map(Uuid::fromString),
                 node.has("shareStarts")
                         ? JSON.convertValue(node.get("shareStarts"), SHARE_STARTS)
-                        : Map.of());
+                        : Map.of(),
+                HiddenStretch.fromRows(hidden));
     }
 }

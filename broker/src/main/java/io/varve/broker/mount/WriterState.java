@@ -6,6 +6,7 @@ import io.varve.broker.metadata.MountChanges.Mount;
 import io.varve.manifest.ShardId;
 import io.varve.manifest.generation.Cut;
 import io.varve.manifest.metadata.ClusterSettings;
+import io.varve.manifest.metadata.HiddenStretch;
 import io.varve.manifest.metadata.MountPlace;
 import io.varve.manifest.metadata.MountRow;
 import io.varve.manifest.metadata.RestoredRow;
@@ -44,7 +45,8 @@ record WriterState(int generation, Optional<Cut> cut, MetadataImage image) {
                                 new Mount(
                                         new MountRow(bucket, name, List.of(topic.id()), ""),
                                         List.of(),
-                                        Map.of()),
+                                        Map.of(),
+                                        List.of()),
                                 bucket));
     }
 
@@ -101,7 +103,11 @@ record WriterState(int generation, Optional<Cut> cut, MetadataImage image) {
                             shards,
                             next.equals(row)));
         }
-        return new Mount(next, places, configs(bucket, topic));
+        return new Mount(
+                next,
+                places,
+                configs(bucket, topic),
+                HiddenStretch.of(image.configs(), topic.id()));
     }
 
     private MountPlace place(
@@ -179,6 +185,7 @@ record WriterState(int generation, Optional<Cut> cut, MetadataImage image) {
                                                 place.shard(),
                                                 true))
                         .toList(),
-                before.configs());
+                before.configs(),
+                before.hidden());
     }
 }

@@ -17,6 +17,7 @@ import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.batch.BatchHeader;
 import io.varve.manifest.batch.Batches;
+import io.varve.manifest.metadata.HiddenOffsets;
 import io.varve.manifest.state.AbortedTxn;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
@@ -47,6 +49,7 @@ public final class PartitionReader {
     private final Mending mending;
     private final HotCounters hotCounters = new HotCounters();
     private final UnsentMemory unsent;
+    private final Function<PartitionId, HiddenOffsets> hidden;
 
     /// For topics that are not compacted.
     public PartitionReader(ColdReader cold) {
@@ -60,6 +63,17 @@ public final class PartitionReader {
     /// @param unsent for records that clients have not taken
     public PartitionReader(
             ColdReader cold, TierChoice tiers, Mending mending, UnsentMemory unsent) {
+        this(cold, tiers, mending, unsent, _ -> HiddenOffsets.NONE);
+    }
+
+    /// @param hidden the offsets that are left out of a partition
+    public PartitionReader(
+            ColdReader cold,
+            TierChoice tiers,
+            Mending mending,
+            UnsentMemory unsent,
+            Function<PartitionId, HiddenOffsets> hidden) {
+        this.hidden = hidden;
         this.cold = cold;
         this.tiers = tiers;
         this.mending = mending;
@@ -85,13 +99,10 @@ public final class PartitionReader {
             int maxBytes,
             boolean committedOnly,
             boolean oneBatchAtLeast) {
+        long end = visibleEnd(partition, committedOnly);
         return read(
                 new Request(
-                        partition,
-                        visibleEnd(partition, committedOnly),
-                        Math.max(0, maxBytes),
-                        committedOnly,
-                        oneBatchAtLeast),
+                        partition, end, end, Math.max(0, maxBytes), committedOnly, oneBatchAtLeast),
                 offset);
     }
 
@@ -163,8 +174,8 @@ public final class PartitionReader {
 
     /// Reads all that is committed from local disk if it is there, even what compaction removed.
     CompletableFuture<ReadOutcome> readLocal(PartitionView partition, long offset, int maxBytes) {
-        return readHot(
-                new Request(partition, partition.highWatermark(), maxBytes, false, true), offset);
+        long end = partition.highWatermark();
+        return readHot(new Request(partition, end, end, maxBytes, false, true), offset);
     }
 
     /// End (exclusive) of what a reader may see.
@@ -175,12 +186,23 @@ public final class PartitionReader {
                 : highWatermark;
     }
 
+    /// @param answerEnd an answer never spans hidden offsets: a client that misses the marker of an
+    ///   aborted transaction would drop that producer's later records
     private record Request(
             PartitionView partition,
             long visibleEnd,
+            long answerEnd,
             int maxBytes,
             boolean committedOnly,
-            boolean oneBatchAtLeast) {}
+            boolean oneBatchAtLeast) {
+        Request until(long offset) {
+            long end = Math.min(visibleEnd, offset);
+            return end == answerEnd
+                    ? this
+                    : new Request(
+                            partition, visibleEnd, end, maxBytes, committedOnly, oneBatchAtLeast);
+        }
+    }
 
     private CompletableFuture<ReadOutcome> read(Request request, long offset) {
         PartitionView partition = request.partition();
@@ -189,6 +211,14 @@ public final class PartitionReader {
         } else if (offset >= request.visibleEnd()) {
             return done(new ReadOutcome.AtEnd());
         }
+        HiddenOffsets left = hidden.apply(partition.id());
+        return left.contains(offset)
+                ? readAfterGap(request, offset, Math.min(left.skip(offset), request.visibleEnd()))
+                : readTier(request.until(left.nextBase(offset)), offset);
+    }
+
+    private CompletableFuture<ReadOutcome> readTier(Request request, long offset) {
+        PartitionView partition = request.partition();
         if (offset < partition.hotStart()) {
             return readCold(request, offset);
         } else if (!tiers.isInDoubt(partition, offset)) {
@@ -210,7 +240,7 @@ public final class PartitionReader {
                     HotBatches.read(
                             request.partition(),
                             offset,
-                            request.visibleEnd(),
+                            request.answerEnd(),
                             request.maxBytes(),
                             request.oneBatchAtLeast());
             return batches.isEmpty()
@@ -291,8 +321,8 @@ public final class PartitionReader {
                 .exceptionally(failure -> failure(request, offset, failure));
     }
 
-    /// The source of a link has nothing in `[from, to)`. Only where nothing may be read after that
-    /// does the reader get an empty batch, so that it gets to the end.
+    /// `[from, to)` is left out, or the source of a link has nothing there. Only where nothing may
+    /// be read after that does the reader get an empty batch, so that it gets to the end.
     private CompletableFuture<ReadOutcome> readAfterGap(Request request, long from, long to) {
         if (to < request.visibleEnd()) {
             return read(request, to);
@@ -373,10 +403,15 @@ public final class PartitionReader {
             Request request, long offset, ColdRead.Found found) {
         List<ByteBuffer> parts = found.parts();
         long endOffset = found.endOffset();
-        if (endOffset > request.visibleEnd() || found.bytes() > request.maxBytes()) {
+        if (endOffset > request.answerEnd() || found.bytes() > request.maxBytes()) {
             Optional<BatchHeader> last = lastThatFits(request, found);
             if (last.isEmpty()) {
-                return done(new ReadOutcome.AtEnd());
+                // Compaction may have left nothing in front of the hidden offsets.
+                return request.answerEnd() < request.visibleEnd()
+                                && BatchHeader.at(Batches.joined(parts), 0).baseOffset()
+                                        >= request.answerEnd()
+                        ? read(request, request.answerEnd())
+                        : done(new ReadOutcome.AtEnd());
             }
             BatchHeader batch = last.get();
             endOffset = batch.endOffset();
@@ -423,7 +458,7 @@ public final class PartitionReader {
         for (BatchHeader batch : Batches.in(all)) {
             boolean first = last == null && request.oneBatchAtLeast();
             boolean fits = batch.position() + batch.sizeInBytes() <= request.maxBytes();
-            if (batch.baseOffset() >= request.visibleEnd() || (!fits && !first)) {
+            if (batch.baseOffset() >= request.answerEnd() || (!fits && !first)) {
                 break;
             }
             last = batch;

@@ -41,6 +41,7 @@ public final class Broker implements AutoCloseable {
                     MoveService::new,
                     RebuildService::new,
                     TopicRestoreService::new,
+                    UndoService::new,
                     RestorePointService::new,
                     RehearsalService::new,
                     MountService::new,

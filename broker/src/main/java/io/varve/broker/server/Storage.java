@@ -115,7 +115,8 @@ final class Storage {
                         new TierChoice(cold.reader(), archivePolicies::compacts),
                         (partition, offset) ->
                                 runtimes.mayComeBack(partition.shard(), partition.id(), offset),
-                        new UnsentMemory(basics.memory.limit(Part.ANSWERS)));
+                        new UnsentMemory(basics.memory.limit(Part.ANSWERS)),
+                        metadata.hidden());
         shards.shards().values().forEach(runtimes::add);
         pressure =
                 new DiskPressure(

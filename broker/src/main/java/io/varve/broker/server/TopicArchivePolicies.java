@@ -10,6 +10,7 @@ import io.varve.broker.metadata.ClusterMetadata;
 import io.varve.broker.metadata.DirectSegmentSupport;
 import io.varve.broker.metadata.TopicPolicies;
 import io.varve.manifest.PartitionId;
+import io.varve.manifest.metadata.HiddenOffsets;
 import io.varve.manifest.metadata.RestoreWindow;
 import io.varve.manifest.metadata.Tick;
 import java.util.Optional;
@@ -36,6 +37,11 @@ record TopicArchivePolicies(
     @Override
     public boolean allReadDirectSegments() {
         return DirectSegmentSupport.isInAll(metadata.image());
+    }
+
+    @Override
+    public HiddenOffsets hidden(PartitionId partition) {
+        return metadata.hidden().apply(partition);
     }
 
     @Override

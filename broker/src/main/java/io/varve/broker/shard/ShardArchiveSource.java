@@ -34,6 +34,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import org.apache.kafka.common.protocol.Errors;
 
 /// A shard as its archiver sees it during one leadership. Thread-safe; reads block on the disk.
 public final class ShardArchiveSource implements ShardSource {
@@ -204,6 +205,11 @@ public final class ShardArchiveSource implements ShardSource {
                             new ControlFact.TopicChanged(c.topicRecordJson()));
             case ShardCommand.MoveLogStart c ->
                     control(c.id(), topicName(c.id()), new ControlFact.LogStartMoved(c.logStart()));
+            case ShardCommand.PutBack c ->
+                    control(
+                            c.id(),
+                            topicName(c.id()),
+                            new ControlFact.PutBack(c.logStart(), c.manifest(), c.epochs()));
             case ShardCommand.SetArchived c ->
                     List.of(new CommittedFrame.Archived(c.id(), c.archivedEnd(), c.manifest()));
             case ShardCommand.RaiseFloor c -> List.of();
@@ -286,22 +292,40 @@ public final class ShardArchiveSource implements ShardSource {
     }
 
     @Override
+    public boolean putBack(PartitionId partition, long from, ControlFact.PutBack fact)
+            throws CommandFailedException {
+        ShardCommand command =
+                new ShardCommand.PutBack(
+                        partition, from, fact.logStart(), fact.manifest(), fact.epochs());
+        CommandOutcome outcome = submit(command);
+        if (outcome instanceof CommandOutcome.Refused(Errors error, String why)
+                && (error == Errors.REQUEST_TIMED_OUT || error == Errors.NOT_LEADER_OR_FOLLOWER)) {
+            throw new CommandFailedException(
+                    "outcome of command is unknown: command=" + command + ", why=" + why);
+        }
+        return outcome.holds();
+    }
+
+    @Override
     public void raiseFloor(long endIndex, long lastTerm) throws CommandFailedException {
         run(new ShardCommand.RaiseFloor(endIndex, lastTerm));
     }
 
     private void run(ShardCommand command) throws CommandFailedException {
+        CommandOutcome outcome = submit(command);
+        if (!outcome.holds()) {
+            throw new CommandFailedException(
+                    "command refused: command=" + command + ", outcome=" + outcome);
+        }
+    }
+
+    private CommandOutcome submit(ShardCommand command) throws CommandFailedException {
         if (!isLeader()) {
             throw new CommandFailedException(
                     "leadership ended: shard=" + shard.id() + ", term=" + term);
         }
         try {
-            CommandOutcome outcome =
-                    shard.submit(command).get(commandTimeout.toMillis(), TimeUnit.MILLISECONDS);
-            if (!outcome.holds()) {
-                throw new CommandFailedException(
-                        "command refused: command=" + command + ", outcome=" + outcome);
-            }
+            return shard.submit(command).get(commandTimeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
             throw new CommandFailedException(
                     "outcome of command is unknown: command=" + command + ", why=" + e);

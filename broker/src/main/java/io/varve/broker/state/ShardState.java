@@ -241,6 +241,7 @@ public final class ShardState {
                     case ShardCommand.ClosePartition close -> close(index, close);
                     case ShardCommand.ChangeTopic change -> changeTopic(index, change);
                     case ShardCommand.MoveLogStart move -> moveLogStart(index, move);
+                    case ShardCommand.PutBack back -> putBack(index, back);
                     case ShardCommand.SetArchived archived -> setArchived(index, archived);
                     case ShardCommand.RaiseFloor floor -> raiseFloor(index, floor);
                     case ShardCommand.Barrier barrier -> new CommandOutcome.Applied(index);
@@ -258,6 +259,7 @@ public final class ShardState {
             case ShardCommand.ClosePartition close -> Optional.of(close.id());
             case ShardCommand.ChangeTopic change -> Optional.of(change.id());
             case ShardCommand.MoveLogStart move -> Optional.of(move.id());
+            case ShardCommand.PutBack back -> Optional.of(back.id());
             case ShardCommand.SetArchived archived -> Optional.of(archived.id());
             case ShardCommand.RaiseFloor floor -> Optional.empty();
             case ShardCommand.Barrier barrier -> Optional.empty();
@@ -363,6 +365,26 @@ public final class ShardState {
                 ? new CommandOutcome.Applied(index)
                 : new CommandOutcome.Unchanged(
                         index, "log start is unchanged: partition=" + command.id());
+    }
+
+    private CommandOutcome putBack(long index, ShardCommand.PutBack command) {
+        PartitionReplica replica = open.get(command.id());
+        if (replica == null) {
+            return notOpen(command.id());
+        }
+        long logStart = replica.logStart();
+        if (logStart == command.logStart()) {
+            return new CommandOutcome.Unchanged(
+                    index, "log start is unchanged: partition=" + command.id());
+        }
+        if (logStart != command.from()) {
+            return new CommandOutcome.Refused(
+                    Errors.OFFSET_OUT_OF_RANGE,
+                    "log start has moved: partition=" + command.id() + ", logStart=" + logStart);
+        }
+        replica.change(
+                ledger -> ledger.putBack(command.logStart(), command.manifest(), command.epochs()));
+        return new CommandOutcome.Applied(index);
     }
 
     private CommandOutcome setArchived(long index, ShardCommand.SetArchived command) {

@@ -65,6 +65,8 @@ public sealed interface Pending {
                 case ShardCommand.ChangeTopic change ->
                         FIXED_FIELDS_BYTES + bytesOf(change.topicRecordJson());
                 case ShardCommand.MoveLogStart move -> FIXED_FIELDS_BYTES;
+                case ShardCommand.PutBack back ->
+                        FIXED_FIELDS_BYTES + EPOCH_BYTES * back.epochs().size();
                 case ShardCommand.SetArchived archived -> FIXED_FIELDS_BYTES;
                 case ShardCommand.RaiseFloor floor -> FIXED_FIELDS_BYTES;
                 case ShardCommand.Barrier barrier -> FIXED_FIELDS_BYTES;

@@ -9,6 +9,7 @@ import io.varve.broker.shard.ShardArchiveSource;
 import io.varve.broker.state.CommandOutcome;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.ShardId;
+import io.varve.manifest.pack.ControlFact;
 import io.varve.manifest.state.PartitionState.ManifestRef;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -109,6 +110,15 @@ final class SimulatedSource implements ShardSource {
     public void moveLogStart(PartitionId partition, long logStart) throws CommandFailedException {
         owner.deletionAsked(partition, logStart);
         run(new ShardCommand.MoveLogStart(partition, logStart));
+    }
+
+    @Override
+    public boolean putBack(PartitionId partition, long from, ControlFact.PutBack fact)
+            throws CommandFailedException {
+        run(
+                new ShardCommand.PutBack(
+                        partition, from, fact.logStart(), fact.manifest(), fact.epochs()));
+        return true;
     }
 
     @Override

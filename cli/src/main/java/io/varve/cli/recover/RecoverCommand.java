@@ -21,6 +21,7 @@ import picocli.CommandLine.Spec;
             RecoverPlan.class,
             RecoverRun.class,
             RecoverUndo.class,
+            RecoverLeaveOut.class,
             RecoverConfig.class,
             RecoverVerify.class,
             RecoverRehearse.class,

@@ -6,6 +6,7 @@ import io.varve.admin.recovery.ClusterRestore;
 import io.varve.admin.recovery.RetentionView;
 import io.varve.admin.recovery.RunView;
 import io.varve.broker.config.HostPort;
+import io.varve.broker.undo.UndoRequest;
 import io.varve.cli.shell.BucketAccess;
 import io.varve.cli.shell.ClusterAccess;
 import io.varve.cli.shell.Confirmation;
@@ -27,6 +28,7 @@ import io.varve.recovery.snapshot.BucketSurvey;
 import io.varve.recovery.snapshot.RestoreMoments;
 import io.varve.recovery.topic.TopicRequest;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.List;
@@ -50,6 +52,7 @@ import picocli.CommandLine.Option;
             "  varve recover run --cluster --bucket file:///var/lib/varve/bucket",
             "  varve recover run --cluster --at 14:02 --bucket file:///var/lib/varve/bucket",
             "  varve recover run --topic 'orders*' --at 14:02 --in-place --with-groups --bucket file:///var/lib/varve/bucket",
+            "  varve recover run --topic orders --at 14:02 --in-place --keep-later --bucket file:///var/lib/varve/bucket",
             "  varve recover run --topic orders --bootstrap 127.0.0.1:9092 --bucket file:///var/lib/varve/bucket"
         })
 final class RecoverRun implements Callable<Integer> {
@@ -86,6 +89,19 @@ final class RecoverRun implements Callable<Integer> {
     @Mixin private final TopicOptions topicOptions = new TopicOptions();
 
     @Option(
+            names = "--keep-later",
+            description =
+                    "with --in-place: only put back what was deleted after the time, and keep all that came later; no client is interrupted")
+    private boolean keepLater;
+
+    @Option(
+            names = "--until",
+            description =
+                    "with --keep-later, for compacted topics: keys that were deleted after this time stay deleted",
+            paramLabel = "TIME")
+    private @Nullable String until;
+
+    @Option(
             names = "--copy",
             description =
                     "copy the topics' records also within the cluster's own bucket, so that they share no objects")
@@ -107,8 +123,15 @@ final class RecoverRun implements Callable<Integer> {
     public Integer call() throws CommandFailure {
         long startNs = System.nanoTime();
         List<String> topics = scope.topics();
+        if (until != null && !keepLater) {
+            throw new CommandFailure(
+                    "--until goes with --keep-later only; varve recover leave-out takes a stretch of time out of topics");
+        }
         if (!topics.isEmpty()) {
             return restoreTopics(topics);
+        }
+        if (keepLater) {
+            throw new CommandFailure("--keep-later goes with --topic only");
         }
         topicOptions.refuseForCluster();
         if (copy) {
@@ -198,6 +221,9 @@ final class RecoverRun implements Callable<Integer> {
             throw new CommandFailure(
                     "--accept-loss, --wait and --ignore-ticks go with --cluster only");
         }
+        if (keepLater) {
+            return putBack(topics);
+        }
         TopicRequest request =
                 topicOptions.request(
                         new TopicRequest.Choice(topics, false),
@@ -210,6 +236,38 @@ final class RecoverRun implements Callable<Integer> {
                         new NamedBucket(bucket, targetBucket, targetKeyFile),
                         moment.typed() + " " + bucket.url(),
                         copy);
+    }
+
+    private int putBack(List<String> topics) throws CommandFailure {
+        TopicRequest request =
+                topicOptions.request(
+                        new TopicRequest.Choice(topics, false),
+                        moment.moment(),
+                        offsetGap.offsets());
+        if (!moment.given()
+                || !request.naming()
+                        .equals(new TopicRequest.Naming(TopicRequest.Naming.TOPIC, true))) {
+            throw new CommandFailure(
+                    "--keep-later needs --in-place, and --at or --point; it takes no --as");
+        }
+        if (request.withGroups()
+                || request.offsetGap() > 0
+                || copy
+                || force
+                || targetBucket != null
+                || targetKeyFile != null) {
+            throw new CommandFailure(
+                    "--keep-later leaves groups and offsets alone, and copies nothing: it takes no --with-groups, --offset-gap, --copy, --force or --target-bucket");
+        }
+        return new UndoDialogue(output, bucket, cluster, confirmation)
+                .undo(
+                        new UndoRequest(
+                                UndoRequest.Kind.PUT_BACK,
+                                topics,
+                                new UndoRequest.When(request.atMs(), request.point()),
+                                until == null
+                                        ? null
+                                        : UndoDialogue.time("--until", until, Instant.now())));
     }
 
     /// What would be done, in words. Costs a plan, so that it is asked for only when somebody reads

@@ -5,9 +5,9 @@ import io.varve.admin.CommandFailure;
 import io.varve.admin.groups.GroupSeeks;
 import io.varve.admin.groups.SeekPlan;
 import io.varve.admin.groups.SeekTarget;
+import io.varve.admin.recovery.RecordUndo;
 import io.varve.admin.recovery.SettingUndo;
 import io.varve.admin.recovery.TimelineView;
-import io.varve.broker.http.AdminView.ClusterInfo;
 import io.varve.cli.shell.BucketAccess;
 import io.varve.cli.shell.ClusterAccess;
 import io.varve.cli.shell.Confirmation;
@@ -16,7 +16,6 @@ import io.varve.cli.shell.Output;
 import io.varve.recovery.history.Event;
 import io.varve.recovery.history.PastOffsets;
 import io.varve.recovery.history.Timeline;
-import io.varve.recovery.snapshot.Lineage;
 import io.varve.recovery.snapshot.Moment;
 import io.varve.recovery.topic.TopicRequest;
 import java.time.Instant;
@@ -34,7 +33,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "undo",
         description =
-                "Reverses one event of recover list, and nothing else: a setting gets its value again, a group its offsets, and a deleted topic comes back.",
+                "Reverses one event of recover list, and nothing else: a setting gets its value again, a group its offsets, and a topic its records.",
         footer = {
             "",
             "Examples:",
@@ -55,7 +54,7 @@ final class RecoverUndo implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailure {
         Instant time = Event.timeOf(id).orElseThrow(this::noSuchEvent);
-        requireSameCluster();
+        dialogue().requireSameCluster();
         TimelineView view =
                 TimelineView.of(
                         bucket.url(),
@@ -70,8 +69,9 @@ final class RecoverUndo implements Callable<Integer> {
             case SETTING_CHANGED -> undoSetting(event);
             case GROUP_RESET, GROUP_DELETED, OFFSETS_DELETED -> undoOffsets(event);
             case TOPIC_DELETED -> undelete(view, event);
-            case RECORDS_DELETED, RECORDS_EXPIRED, RECORDS_CUT, TOPIC_GROWN ->
-                    throw onlyByRestore(event);
+            case RECORDS_DELETED, RECORDS_EXPIRED, RECORDS_CUT, RECORDS_LEFT_OUT ->
+                    dialogue().undo(RecordUndo.requestFor(event));
+            case TOPIC_GROWN -> throw onlyByRestore(event);
             case TOPIC_CREATED ->
                     throw new CommandFailure(
                             "this would delete the topic with all its records; if you mean that: varve topic delete "
@@ -82,31 +82,16 @@ final class RecoverUndo implements Callable<Integer> {
         };
     }
 
+    private UndoDialogue dialogue() {
+        return new UndoDialogue(output, bucket, cluster, confirmation);
+    }
+
     private CommandFailure noSuchEvent() {
         return new CommandFailure(
                 CommandFailure.Kind.NOT_FOUND,
                 "no such event in the restore window: "
                         + id
                         + "; varve recover list shows the ids");
-    }
-
-    private void requireSameCluster() throws CommandFailure {
-        String running =
-                cluster.brokers().getFirst().get("/api/v1/cluster", ClusterInfo.class).clusterId();
-        String named =
-                bucket.read(
-                        "cannot read the bucket",
-                        store -> Lineage.read(store).identity().clusterId());
-        if (!running.equals(named)) {
-            throw new CommandFailure(
-                    "the bucket is of cluster "
-                            + named
-                            + ", and the brokers at "
-                            + cluster.bootstrap()
-                            + " are of "
-                            + running
-                            + "; correct --bucket or --bootstrap");
-        }
     }
 
     private int undoSetting(TimelineView.Row event) throws CommandFailure {

@@ -37,6 +37,7 @@ class ArchitectureTest {
             List.of(
                     "server",
                     "metrics",
+                    "undo",
                     "cluster",
                     "disk",
                     "http",

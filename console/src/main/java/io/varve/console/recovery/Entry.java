@@ -129,13 +129,20 @@ public record Entry(
         String life =
                 hasBroker && kind == Event.Kind.TOPIC_DELETED ? deleted.get(event.what()) : null;
         Event.Setting setting = event.setting();
-        boolean undoes = hasBroker && setting != null && !setting.hidesValues();
+        boolean ofRecords =
+                look.lane() == Lane.RECORDS
+                        && event.topic() != null
+                        && (event.at() != null || event.stretch() != null);
+        boolean undoes = hasBroker && (ofRecords || (setting != null && !setting.hidesValues()));
         // An undelete has the last records too, which the tick before the deletion may lack.
         String link =
                 life != null
                         ? DeletedPages.undelete(life)
                         : undoes
-                                ? Show.link(SettingUndoPages.PATH, "event", event.id())
+                                ? Show.link(
+                                        ofRecords ? RecordUndoPages.PATH : SettingUndoPages.PATH,
+                                        "event",
+                                        event.id())
                                 : goBack(event, hasBroker);
         return new Entry(
                 Instant.parse(event.time()),
@@ -175,6 +182,7 @@ public record Entry(
             case RECORDS_DELETED -> new Look(Lane.RECORDS, "bad", "Records deleted");
             case RECORDS_EXPIRED -> new Look(Lane.RECORDS, "", "Records expired");
             case RECORDS_CUT -> new Look(Lane.RECORDS, "warn", "Records cut off");
+            case RECORDS_LEFT_OUT -> new Look(Lane.RECORDS, "warn", "Records left out");
             case GROUP_RESET -> new Look(Lane.GROUPS, "warn", "Group reset");
             case GROUP_DELETED -> new Look(Lane.GROUPS, "bad", "Group deleted");
             case OFFSETS_DELETED -> new Look(Lane.GROUPS, "warn", "Offsets deleted");

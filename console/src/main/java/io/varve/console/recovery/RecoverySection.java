@@ -22,6 +22,7 @@ public final class RecoverySection {
             routes.addAll(new TopicRestorePages(site, reads, plans).routes());
             routes.addAll(new GroupRestorePages(site, reads, plans).routes());
             routes.addAll(new SettingUndoPages(site, reads).routes());
+            routes.addAll(new RecordUndoPages(site, reads).routes());
             routes.addAll(new UnfinishedPages(site, plans).routes());
             routes.addAll(new RehearsalPages(site).routes());
         } else {

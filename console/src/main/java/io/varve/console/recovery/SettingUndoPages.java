@@ -3,18 +3,13 @@ package io.varve.console.recovery;
 
 import io.varve.admin.CommandFailure;
 import io.varve.admin.recovery.SettingUndo;
-import io.varve.admin.recovery.Sight;
 import io.varve.admin.recovery.TimelineView;
 import io.varve.broker.http.HttpAnswer;
 import io.varve.broker.http.Route;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
-import io.varve.recovery.history.Event;
-import io.varve.recovery.history.Timeline;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
 
@@ -75,24 +70,7 @@ public final class SettingUndoPages {
 
     /// A change of a setting whose values the user may see.
     private TimelineView.Row event(Visit visit) throws CommandFailure, InterruptedException {
-        String id = visit.required("event");
-        Instant time = Event.timeOf(id).orElseThrow(() -> noSuchEvent(id));
-        Timeline timeline =
-                reads.alone(() ->
-                        Timeline.read(
-                                reads.forOutlines(), new Timeline.Query(time, time, Set.of())));
-        return new Sight(visit.user())
-                .of(TimelineView.of(site.bucket().url(), timeline, Integer.MAX_VALUE))
-                .event(id)
-                .filter(event -> event.setting() != null)
-                .orElseThrow(() -> noSuchEvent(id));
-    }
-
-    private static CommandFailure noSuchEvent(String id) {
-        return new CommandFailure(
-                CommandFailure.Kind.NOT_FOUND,
-                "no such change of a setting in the restore window: "
-                        + id
-                        + "; choose one on the time line");
+        return EventOfVisit.find(
+                site, reads, visit, "change of a setting", event -> event.setting() != null);
     }
 }

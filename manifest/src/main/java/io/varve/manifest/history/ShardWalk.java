@@ -41,6 +41,7 @@ public final class ShardWalk {
     private final TreeMap<PartitionId, ClosedPartition> closed = new TreeMap<>();
     private long endIndex;
     private long lastTerm;
+    private long startsKeptFrom = Long.MAX_VALUE;
 
     /// Partitions that were met behind the last leap; null before the first one.
     private @Nullable Set<PartitionId> metAgain;
@@ -57,6 +58,12 @@ public final class ShardWalk {
         walk.endIndex = checkpoint.endIndex();
         walk.lastTerm = checkpoint.lastTerm();
         return walk;
+    }
+
+    /// Journals from this index on move no log start, so that the walk keeps what was deleted
+    /// since.
+    public void keepStartsFrom(long index) {
+        startsKeptFrom = index;
     }
 
     /// Goes on behind journals that are lost. What they did to a partition is not known: its next
@@ -145,7 +152,8 @@ public final class ShardWalk {
         PartitionId id = section.partition();
         @Nullable PartitionLedger before =
                 isUncertain(id) ? behindLeap(section) : partitions.get(id);
-        Optional<PartitionLedger> next = SectionFold.fold(before, section);
+        Optional<PartitionLedger> next =
+                SectionFold.fold(before, section, endIndex < startsKeptFrom);
         if (metAgain != null) {
             metAgain.add(id);
         }

@@ -33,6 +33,9 @@ public record TopicHold(
         String run,
         long createdAtMs,
         List<String> keys) {
+    /// The `run` of the hold of a topic into which deleted records were put back.
+    public static final String PUT_BACK = "putBack";
+
     private static final String WHO = "topic-";
     private static final Pattern KEY =
             Pattern.compile(BucketKeys.HOLDS_PREFIX + WHO + "([\\w-]{22})-(\\d{1,9})\\.json");

@@ -17,7 +17,11 @@ import org.jspecify.annotations.Nullable;
 record ConfigRows(String name) {
 
     Map<String, String> in(ConfigurationsImage configs) {
-        return configs.configMapForResource(new ConfigResource(ConfigResource.Type.UNKNOWN, name));
+        return configs.configMapForResource(resource());
+    }
+
+    ConfigResource resource() {
+        return new ConfigResource(ConfigResource.Type.UNKNOWN, name);
     }
 
     /// The record that sets a row, or removes it when the value is null.

@@ -18,6 +18,16 @@ public sealed interface ControlFact {
     /// Records below this offset are deleted (retention or DeleteRecords).
     record LogStartMoved(long logStart) implements ControlFact {}
 
+    /// Deleted records are back from `logStart` on, as this manifest version says.
+    ///
+    /// @param epochs leader epochs of those records
+    record PutBack(long logStart, ManifestRef manifest, List<EpochStart> epochs)
+            implements ControlFact {
+        public PutBack {
+            epochs = List.copyOf(epochs);
+        }
+    }
+
     /// The partition did not come into being empty: everything below its first offset, from
     /// `logStart` on, is in segment objects, as this manifest version says. Directly behind
     /// `Opened`.

@@ -18,8 +18,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Index and trailer of a pack as bytes, version 1 (docs/formats/pack-v1.md), version 2 for a
-/// journal or roll-up that names direct segments (pack-v2.md), and version 3 for a pack with a
-/// control batch that is no marker (pack-v3.md).
+/// journal or roll-up that names direct segments (pack-v2.md), version 3 for a pack with a control
+/// batch that is no marker (pack-v3.md), and version 4 for a journal that puts records back
+/// (put-back-v1.md).
 ///
 /// ```
 /// "VRVPACK1" | sections | index | trailer: index position 8 | index length 4 | index CRC 4 | version 2 | flags 2 | trailer CRC 4 | "VRVPACK1"
@@ -31,6 +32,7 @@ final class PackCodec {
     static final int VERSION = 1;
     static final int VERSION_WITH_DIRECT = 2;
     static final int VERSION_WITH_OTHER_CONTROL = 3;
+    static final int VERSION_WITH_PUT_BACK = 4;
     static final int TRAILER_BYTES = 32;
     private static final byte[] MAGIC = "VRVPACK1".getBytes(StandardCharsets.US_ASCII);
     static final int MAGIC_BYTES = 8;
@@ -48,6 +50,7 @@ final class PackCodec {
     private static final int LOG_START_MOVED = 3;
     private static final int CLOSED = 4;
     private static final int ADOPTED = 5;
+    private static final int PUT_BACK = 6;
 
     private PackCodec() {}
 
@@ -55,10 +58,17 @@ final class PackCodec {
     record Trailer(long indexPosition, int indexLength, int indexCrc, int version) {}
 
     private static int versionOf(List<PackSection> sections) {
+        if (sections.stream().anyMatch(PackCodec::putsBack)) {
+            return VERSION_WITH_PUT_BACK;
+        }
         if (sections.stream().anyMatch(PackSection::hasOtherControl)) {
             return VERSION_WITH_OTHER_CONTROL;
         }
         return sections.stream().anyMatch(PackSection::isDirect) ? VERSION_WITH_DIRECT : VERSION;
+    }
+
+    private static boolean putsBack(PackSection section) {
+        return section.facts().stream().anyMatch(ControlFact.PutBack.class::isInstance);
     }
 
     static ByteBuffer magic() {
@@ -136,6 +146,13 @@ final class PackCodec {
                         .i64(adopted.manifest().version());
                 StateCodec.writeEpochs(out, adopted.epochs());
             }
+            case ControlFact.PutBack back -> {
+                out.u8(PUT_BACK)
+                        .i64(back.logStart())
+                        .i32(back.manifest().generation())
+                        .i64(back.manifest().version());
+                StateCodec.writeEpochs(out, back.epochs());
+            }
             case ControlFact.Closed closed ->
                     out.u8(CLOSED).i64(closed.endOffset()).text(closed.reason());
         }
@@ -175,8 +192,8 @@ final class PackCodec {
         if (in.i32() != Crc32c.of(trailer.slice(0, TRAILER_CRC_AT))) {
             throw in.corrupt("pack trailer crc mismatch: bytes=" + objectBytes);
         }
-        if (version > VERSION_WITH_OTHER_CONTROL) {
-            throw new VersionTooNewException(object, version, VERSION_WITH_OTHER_CONTROL);
+        if (version > VERSION_WITH_PUT_BACK) {
+            throw new VersionTooNewException(object, version, VERSION_WITH_PUT_BACK);
         }
         if (version < VERSION || flags != 0) {
             throw in.corrupt("bad pack version: version=" + version + ", flags=" + flags);
@@ -208,7 +225,11 @@ final class PackCodec {
             PackFacts facts = readFacts(in);
             List<PackSection> sections = in.list(SECTION_BYTES_MIN, () -> readSection(in, slim));
             in.end();
-            if (trailer.version() != versionOf(sections)
+            // Slim sections have no facts by which version 4 would show.
+            boolean fits =
+                    trailer.version() == versionOf(sections)
+                            || (slim != null && trailer.version() == VERSION_WITH_PUT_BACK);
+            if (!fits
                     || (facts.kind() == PackKind.SEGMENT
                             && sections.stream().anyMatch(PackSection::isDirect))) {
                 throw in.corrupt(
@@ -334,6 +355,11 @@ final class PackCodec {
             case LOG_START_MOVED -> new ControlFact.LogStartMoved(in.i64());
             case ADOPTED ->
                     new ControlFact.Adopted(
+                            in.i64(),
+                            new ManifestRef(in.i32(), in.i64()),
+                            StateCodec.readEpochs(in));
+            case PUT_BACK ->
+                    new ControlFact.PutBack(
                             in.i64(),
                             new ManifestRef(in.i32(), in.i64()),
                             StateCodec.readEpochs(in));

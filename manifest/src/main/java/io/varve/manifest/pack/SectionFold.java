@@ -19,6 +19,12 @@ public final class SectionFold {
     /// @throws CorruptObjectException the section does not follow on what the ledger knows
     public static Optional<PartitionLedger> fold(
             @Nullable PartitionLedger ledger, PackSection section) {
+        return fold(ledger, section, true);
+    }
+
+    /// @param movesStart false to leave the log start where it is
+    public static Optional<PartitionLedger> fold(
+            @Nullable PartitionLedger ledger, PackSection section, boolean movesStart) {
         try {
             PartitionLedger current = ledger == null ? open(section) : ledger;
             if (section.hasRecords()) {
@@ -30,7 +36,10 @@ public final class SectionFold {
                         section.producers());
             }
             for (ControlFact fact : followingFacts(ledger, section)) {
-                if (!applyFact(current, fact)) {
+                boolean isMove =
+                        fact instanceof ControlFact.LogStartMoved
+                                || fact instanceof ControlFact.PutBack;
+                if ((movesStart || !isMove) && !applyFact(current, fact)) {
                     return Optional.empty();
                 }
             }
@@ -101,6 +110,10 @@ public final class SectionFold {
             }
             case ControlFact.Adopted adopted -> {
                 ledger.adopt(adopted.logStart(), adopted.manifest(), adopted.epochs());
+                yield true;
+            }
+            case ControlFact.PutBack back -> {
+                ledger.putBack(back.logStart(), back.manifest(), back.epochs());
                 yield true;
             }
             case ControlFact.Closed closed -> false;

@@ -14,12 +14,13 @@ import java.util.HexFormat;
 import java.util.List;
 
 /// A manifest version as a JSON document (docs/formats/manifest-v1.md): of format version 1 when it
-/// has no pages, of 3 when it borrows, else of 2. So a manifest that was read gives the same bytes
-/// again, and its checksum.
+/// has no pages, of 3 when it borrows, of 4 when records were put back, else of 2. So a manifest
+/// that was read gives the same bytes again, and its checksum.
 public final class ManifestCodec {
     private static final int WITHOUT_PAGES = 1;
     private static final int WITH_PAGES = 2;
     private static final int WITH_BORROWED_ROWS = 3;
+    private static final int WITH_PUT_BACK = 4;
     private static final String FORMAT = "varve-manifest";
     private static final HexFormat HEX = HexFormat.of();
 
@@ -43,6 +44,12 @@ public final class ManifestCodec {
                     .put("crc32c", HEX.toHexDigits(previous.crc()));
         }
         node.put("logStart", manifest.logStart()).put("archivedEnd", manifest.archivedEnd());
+        PartitionManifest.PutBack putBack = manifest.putBack();
+        if (putBack != null) {
+            node.putObject("putBack")
+                    .put("version", putBack.version())
+                    .put("end", putBack.endOffset());
+        }
         int version = version(manifest);
         boolean paged = version >= WITH_PAGES;
         if (paged) {
@@ -77,6 +84,9 @@ public final class ManifestCodec {
     }
 
     private static int version(PartitionManifest manifest) {
+        if (manifest.putBack() != null) {
+            return WITH_PUT_BACK;
+        }
         if (manifest.borrowed() > 0
                 || manifest.doomedPages().stream().anyMatch(gone -> gone.page().borrowed() > 0)) {
             return WITH_BORROWED_ROWS;
@@ -103,7 +113,7 @@ public final class ManifestCodec {
     /// As [#decode], of a manifest whose invariants may not hold: for who looks for what is wrong
     /// with it.
     public static PartitionManifest decodeUnchecked(byte[] bytes, String object) {
-        JsonFields in = JsonDocument.read(bytes, object, FORMAT, WITH_BORROWED_ROWS);
+        JsonFields in = JsonDocument.read(bytes, object, FORMAT, WITH_PUT_BACK);
         int version = in.i32("formatVersion");
         PartitionManifest manifest = in.finish(() -> fromFields(in, version >= WITH_PAGES));
         if (version != version(manifest)) {
@@ -146,7 +156,13 @@ public final class ManifestCodec {
                                         row.text("reason"),
                                         row.i64("deleteAfterMs"))),
                 paged ? in.list("doomedPages", ManifestCodec::doomedPage) : List.of(),
-                in.list("epochs", row -> new EpochStart(row.i32("epoch"), row.i64("start"))));
+                in.list("epochs", row -> new EpochStart(row.i32("epoch"), row.i64("start"))),
+                in.optionalInner(
+                                "putBack",
+                                back ->
+                                        new PartitionManifest.PutBack(
+                                                back.i64("version"), back.i64("end")))
+                        .orElse(null));
     }
 
     private static DoomedPage doomedPage(JsonFields row) {

@@ -28,6 +28,16 @@ public sealed interface ManifestDelta {
     record MoveLogStart(long logStart, String reason, long deleteAfterMs)
             implements ManifestDelta {}
 
+    /// Deleted records come back in front of the others.
+    ///
+    /// @param rows all borrowed, from the new log start to the present one
+    /// @param epochs leader epochs of these records
+    record PutBack(SegmentRun rows, List<EpochStart> epochs) implements ManifestDelta {
+        public PutBack {
+            epochs = List.copyOf(epochs);
+        }
+    }
+
     /// A run of adjacent entries and gaps gives way to another one of the same range (compaction,
     /// merge). Objects that are named again stay, the others are doomed.
     record ReplaceSegments(

@@ -49,6 +49,7 @@ final class ManifestEditor {
     private final String topicName;
     private final PartitionId id;
     private final Pages source;
+    private final long nextVersion;
     private final List<PageRef> pages;
     private final List<DoomedPage> doomedPages;
     private final Map<PageRef, ManifestPage> made = new LinkedHashMap<>();
@@ -60,6 +61,7 @@ final class ManifestEditor {
     private final Set<String> dropped = new HashSet<>();
     private long logStart;
     private long archivedEnd;
+    private PartitionManifest.@Nullable PutBack putBack;
 
     ManifestEditor(PartitionManifest before, Pages source) {
         this.topicName = before.topicName();
@@ -73,6 +75,8 @@ final class ManifestEditor {
         this.epochStarts = new ArrayList<>(before.epochStarts());
         this.logStart = before.logStart();
         this.archivedEnd = before.archivedEnd();
+        this.putBack = before.putBack();
+        this.nextVersion = before.version() + 1;
     }
 
     void apply(ManifestDelta delta) {
@@ -84,6 +88,7 @@ final class ManifestEditor {
                 archivedEnd = add.gap().endOffset();
             }
             case ManifestDelta.MoveLogStart move -> moveLogStart(move);
+            case ManifestDelta.PutBack back -> putBack(back);
             case ManifestDelta.ReplaceSegments replace -> replace(replace);
             case ManifestDelta.Doom doom -> doomed.addAll(doom.objects());
             case ManifestDelta.DropDoomed drop -> {
@@ -156,6 +161,51 @@ final class ManifestEditor {
         }
         if (epoch >= 0) {
             epochStarts.addFirst(new EpochStart(epoch, logStart));
+        }
+    }
+
+    /// The first row may hold deleted records itself, so the new rows end where it begins.
+    private void putBack(ManifestDelta.PutBack back) {
+        SegmentRun rows = back.rows();
+        if (rows.endOffset() != logStart
+                || rows.baseOffset() >= logStart
+                || rows.borrowed() < rows.entries().size()) {
+            throw new IllegalStateException(
+                    "rows are not borrowed, or do not end at the log start: partition="
+                            + id
+                            + ", base="
+                            + rows.baseOffset()
+                            + ", end="
+                            + rows.endOffset()
+                            + ", logStart="
+                            + logStart);
+        }
+        SegmentRun inline = new SegmentRun(logStart, archivedEnd, entries, gaps);
+        long firstBase =
+                !pages.isEmpty()
+                        ? pages.getFirst().baseOffset()
+                        : inline.rows() == 0 ? logStart : startingAtFirstRow(inline).baseOffset();
+        if (rows.baseOffset() < firstBase) {
+            prepend(rows.clippedAt(firstBase));
+        }
+        List<EpochStart> epochs = EpochStart.joined(back.epochs(), logStart, epochStarts);
+        replaceAll(epochStarts, epochs);
+        putBack =
+                new PartitionManifest.PutBack(
+                        nextVersion, Math.max(logStart, putBack == null ? 0 : putBack.endOffset()));
+        logStart = rows.baseOffset();
+    }
+
+    private void prepend(SegmentRun front) {
+        if (pages.isEmpty() && front.rows() <= ROWS_KEPT) {
+            entries.addAll(0, front.entries());
+            gaps.addAll(0, front.gaps());
+        } else {
+            pages.addAll(
+                    0,
+                    front.split(rowsMax(pages.size())).stream()
+                            .map(part -> make(startingAtFirstRow(part)))
+                            .toList());
         }
     }
 
@@ -315,13 +365,13 @@ final class ManifestEditor {
     /// Ends the partition at `endOffset`. What lies behind is left to the older generation's own
     /// orphans; so is the object of a page that is cut.
     void clip(long endOffset) {
-        SegmentRun inline = clipped(new SegmentRun(0, archivedEnd, entries, gaps), endOffset);
+        SegmentRun inline = new SegmentRun(0, archivedEnd, entries, gaps).clippedAt(endOffset);
         replaceAll(entries, inline.entries());
         replaceAll(gaps, inline.gaps());
         while (!pages.isEmpty() && pages.getLast().endOffset() > endOffset) {
             PageRef last = pages.removeLast();
             if (last.baseOffset() < endOffset) {
-                SegmentRun rows = clipped(rowsOf(last), endOffset);
+                SegmentRun rows = rowsOf(last).clippedAt(endOffset);
                 entries.addAll(0, rows.entries());
                 gaps.addAll(0, rows.gaps());
             }
@@ -332,24 +382,6 @@ final class ManifestEditor {
         entries.removeIf(entry -> entry.endOffset() <= logStart);
         gaps.removeIf(gap -> gap.endOffset() <= logStart);
         pages.removeIf(page -> page.endOffset() <= logStart);
-    }
-
-    private static SegmentRun clipped(SegmentRun run, long endOffset) {
-        return new SegmentRun(
-                run.baseOffset(),
-                Math.min(run.endOffset(), endOffset),
-                run.entries().stream()
-                        .filter(entry -> entry.baseOffset() < endOffset)
-                        .map(entry ->
-                                entry.endOffset() > endOffset ? entry.clippedAt(endOffset) : entry)
-                        .toList(),
-                run.gaps().stream()
-                        .filter(gap -> gap.baseOffset() < endOffset)
-                        .map(gap ->
-                                gap.endOffset() > endOffset
-                                        ? new Gap(gap.baseOffset(), endOffset, gap.reason())
-                                        : gap)
-                        .toList());
     }
 
     private static <T> void replaceAll(List<T> list, List<T> values) {
@@ -444,6 +476,7 @@ final class ManifestEditor {
                 gaps,
                 doomed,
                 doomedPages,
-                epochStarts);
+                epochStarts,
+                version == 1 ? null : putBack);
     }
 }

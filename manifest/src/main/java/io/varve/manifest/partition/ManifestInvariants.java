@@ -130,7 +130,7 @@ final class ManifestInvariants {
                 "rank went back from " + before.rank(),
                 after);
         require(
-                after.logStart() >= before.logStart()
+                (after.logStart() >= before.logStart() || after.putsBack())
                         && after.archivedEnd() >= before.archivedEnd(),
                 "ends went back from " + before.logStart() + ", " + before.archivedEnd(),
                 after);

@@ -110,7 +110,7 @@ public final class ManifestRebuild {
             there.put(object.key(), object);
         }
         Set<String> known = before == null ? Set.of() : addRowsOf(before, there);
-        addOthers(there, known);
+        addOthers(there, known, before == null ? null : before.putBack());
         long start = Math.max(wanted.logStart(), before == null ? 0 : before.logStart());
         List<Row> cover = wanted.acceptLoss() ? withHoles(start) : cover(start);
         long end = cover.isEmpty() ? start : cover.getLast().end();
@@ -203,8 +203,12 @@ public final class ManifestRebuild {
         return named;
     }
 
-    /// Segments of this generation that the older version does not name.
-    private void addOthers(Map<String, ObjectInfo> there, Set<String> known)
+    /// Segments of this generation that the older version does not name. Those from before records
+    /// were put back are doomed, and stay only while they are borrowed.
+    private void addOthers(
+            Map<String, ObjectInfo> there,
+            Set<String> known,
+            PartitionManifest.@Nullable PutBack putBack)
             throws ObjectStoreException {
         boolean restored =
                 ClusterFiles.newestGeneration(store).orElse(0) > wanted.ref().generation();
@@ -213,7 +217,10 @@ public final class ManifestRebuild {
             if (!known.contains(key)
                     && BucketKeys.parse(key) instanceof ObjectName.Segment name
                     && name.generation() == wanted.ref().generation()
-                    && !(restored && cameLater(name))) {
+                    && !(restored && cameLater(name))
+                    && !(putBack != null
+                            && name.endOffset() <= putBack.endOffset()
+                            && name.madeForVersion() < putBack.version())) {
                 others.add(name);
             }
         }
@@ -342,7 +349,8 @@ public final class ManifestRebuild {
                         kept.gaps(),
                         List.of(),
                         List.of(),
-                        epochs(before, start, cover));
+                        epochs(before, start, cover),
+                        before == null ? null : before.putBack());
         ManifestInvariants.check(manifest);
         return new ManifestChange(manifest, pages);
     }

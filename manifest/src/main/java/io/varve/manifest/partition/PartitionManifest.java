@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param doomed what this partition no longer needs, until it is gone
 /// @param doomedPages pages that go together with all they name
 /// @param epochStarts of what is archived, sorted
+/// @param putBack null until deleted records are put back in this generation
 public record PartitionManifest(
         String topicName,
         PartitionId id,
@@ -40,11 +41,52 @@ public record PartitionManifest(
         List<Gap> gaps,
         List<DoomedObject> doomed,
         List<DoomedPage> doomedPages,
-        List<EpochStart> epochStarts) {
+        List<EpochStart> epochStarts,
+        @Nullable PutBack putBack) {
 
     /// The version that this one replaced, and the checksum of its document. Of an older generation
     /// for the first version of a generation: the one that the cut names.
     public record Previous(int generation, long version, int crc) {}
+
+    /// Deleted records were put back in front of the others (docs/formats/put-back-v1.md).
+    ///
+    /// @param version the last one that did so
+    /// @param endOffset no record at or after it was put back
+    public record PutBack(long version, long endOffset) {}
+
+    /// A version of a generation in which nothing was put back.
+    public PartitionManifest(
+            String topicName,
+            PartitionId id,
+            int generation,
+            long version,
+            ManifestRank rank,
+            @Nullable Previous previous,
+            long logStart,
+            long archivedEnd,
+            List<PageRef> pages,
+            List<SegmentEntry> entries,
+            List<Gap> gaps,
+            List<DoomedObject> doomed,
+            List<DoomedPage> doomedPages,
+            List<EpochStart> epochStarts) {
+        this(
+                topicName,
+                id,
+                generation,
+                version,
+                rank,
+                previous,
+                logStart,
+                archivedEnd,
+                pages,
+                entries,
+                gaps,
+                doomed,
+                doomedPages,
+                epochStarts,
+                null);
+    }
 
     public PartitionManifest {
         pages = List.copyOf(pages);
@@ -78,6 +120,16 @@ public record PartitionManifest(
                         List.of());
         ManifestInvariants.check(first);
         return first;
+    }
+
+    /// Whether this is a version that puts records back. Only then does the log start go down.
+    public boolean putsBack() {
+        return putBack != null && putBack.version() == version;
+    }
+
+    /// No record at or after this offset was put back in this generation.
+    public long putBackEnd() {
+        return putBack == null ? 0 : putBack.endOffset();
     }
 
     /// This version's name.

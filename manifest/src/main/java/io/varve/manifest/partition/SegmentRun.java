@@ -148,8 +148,39 @@ public record SegmentRun(
                 gaps.stream().filter(gap -> gap.endOffset() <= offset).toList());
     }
 
+    /// The rows below an offset; one that reaches beyond it is served up to there.
+    public SegmentRun clippedAt(long offset) {
+        return new SegmentRun(
+                baseOffset,
+                Math.min(endOffset, offset),
+                entries.stream()
+                        .filter(entry -> entry.baseOffset() < offset)
+                        .map(entry -> entry.endOffset() > offset ? entry.clippedAt(offset) : entry)
+                        .toList(),
+                gaps.stream()
+                        .filter(gap -> gap.baseOffset() < offset)
+                        .map(gap ->
+                                gap.endOffset() > offset
+                                        ? new Gap(gap.baseOffset(), offset, gap.reason())
+                                        : gap)
+                        .toList());
+    }
+
+    /// The same rows as runs of at most `rowsMax`, in order.
+    public List<SegmentRun> split(int rowsMax) {
+        List<SegmentRun> parts = new ArrayList<>();
+        SegmentRun rest = this;
+        while (rest.rows() > rowsMax) {
+            long border = rest.endOfRows(rowsMax);
+            parts.add(rest.until(border));
+            rest = rest.from(border);
+        }
+        parts.add(rest);
+        return parts;
+    }
+
     /// This and the one that follows on it.
-    SegmentRun with(SegmentRun next) {
+    public SegmentRun with(SegmentRun next) {
         List<SegmentEntry> allEntries = new ArrayList<>(entries);
         allEntries.addAll(next.entries);
         List<Gap> allGaps = new ArrayList<>(gaps);

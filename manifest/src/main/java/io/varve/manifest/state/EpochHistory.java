@@ -48,6 +48,13 @@ final class EpochHistory {
         }
     }
 
+    /// Adds the epochs of records below `logStart`.
+    void prepend(List<EpochStart> earlier, long logStart) {
+        List<EpochStart> all = EpochStart.joined(earlier, logStart, entries);
+        entries.clear();
+        entries.addAll(all);
+    }
+
     Optional<PartitionLedger.EpochEnd> endOf(int epoch, long logEnd) {
         if (entries.isEmpty() || epoch < 0 || epoch > entries.getLast().epoch()) {
             return Optional.empty();

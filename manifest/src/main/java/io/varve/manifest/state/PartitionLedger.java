@@ -175,6 +175,22 @@ public final class PartitionLedger {
         return true;
     }
 
+    /// Deleted records are back: the partition begins at `offset`, as manifest version `manifest`
+    /// says.
+    ///
+    /// @param earlier leader epochs of those records
+    /// @return false when the start is already there or below: nothing changed
+    public boolean putBack(long offset, ManifestRef manifest, List<EpochStart> earlier) {
+        if (offset >= logStart) {
+            return false;
+        }
+        epochs.prepend(earlier, logStart);
+        logStart = offset;
+        archived(archivedEnd, manifest);
+        snapshot = null;
+        return true;
+    }
+
     /// Segment objects hold everything below `endOffset`, as manifest version `manifest` says.
     ///
     /// @return false when that was known: an end or version that is not newer changes nothing

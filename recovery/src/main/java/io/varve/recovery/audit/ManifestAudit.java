@@ -251,7 +251,7 @@ final class ManifestAudit {
                                             + ", key="
                                             + listing.manifestKey(newest))));
         }
-        if (manifest.logStart() < older.logStart()
+        if ((manifest.logStart() < older.logStart() && !manifest.putsBack())
                 || manifest.archivedEnd() < older.archivedEnd()) {
             pass.add(
                     chain(newest, "log start or archived end goes back")

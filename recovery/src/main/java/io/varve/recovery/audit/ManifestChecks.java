@@ -139,7 +139,10 @@ final class ManifestChecks {
             named(manifest, doomed, page.key(manifest.topicName(), manifest.id()), findings);
         }
         for (SegmentEntry entry : manifest.entries()) {
-            named(manifest, doomed, entry.key(manifest.topicName(), manifest.id()), findings);
+            // What was put back stays doomed, and a hold keeps it.
+            if (!entry.isBorrowed()) {
+                named(manifest, doomed, entry.key(manifest.topicName(), manifest.id()), findings);
+            }
         }
     }
 

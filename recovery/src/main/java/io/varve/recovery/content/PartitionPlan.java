@@ -2,6 +2,7 @@
 package io.varve.recovery.content;
 
 import io.varve.manifest.PartitionId;
+import io.varve.manifest.metadata.HiddenOffsets;
 import io.varve.manifest.partition.Gap;
 import io.varve.manifest.partition.PartitionManifest;
 import io.varve.manifest.state.PartitionState;
@@ -22,13 +23,14 @@ import java.util.Set;
 /// @param journalParts journals that hold `[archivedEnd, endOffset)`, in order; the first may begin
 ///   below
 /// @param leftOut offsets that earlier restores left unused on purpose, sorted; nothing holds them
+/// @param hidden offsets that readers do not get, although the objects have them
 public record PartitionPlan(
         PartitionState state,
         Origin origin,
         Optional<PartitionManifest> manifest,
         List<JournalPart> journalParts,
-        List<Gap> leftOut) {
-
+        List<Gap> leftOut,
+        HiddenOffsets hidden) {
     /// Why it is restored.
     public enum Origin {
         /// The cluster's metadata names it and its shard knows it.
@@ -50,6 +52,21 @@ public record PartitionPlan(
         leftOut = List.copyOf(leftOut);
     }
 
+    /// A partition without hidden offsets.
+    public PartitionPlan(
+            PartitionState state,
+            Origin origin,
+            Optional<PartitionManifest> manifest,
+            List<JournalPart> journalParts,
+            List<Gap> leftOut) {
+        this(state, origin, manifest, journalParts, leftOut, HiddenOffsets.NONE);
+    }
+
+    /// The same, with these offsets hidden in place of its own.
+    public PartitionPlan hiding(HiddenOffsets offsets) {
+        return new PartitionPlan(state, origin, manifest, journalParts, leftOut, offsets);
+    }
+
     /// The same, with the leader epochs of a new generation.
     public PartitionPlan withBaseEpoch(int baseEpoch) {
         PartitionState next =
@@ -65,13 +82,13 @@ public record PartitionPlan(
                         state.epochs(),
                         state.aborted(),
                         state.producers());
-        return new PartitionPlan(next, origin, manifest, journalParts, leftOut);
+        return new PartitionPlan(next, origin, manifest, journalParts, leftOut, hidden);
     }
 
     /// The same of a topic that is to be alive again: what was open in it ends with markers.
     public PartitionPlan asAlive() {
         return origin == Origin.DELETED
-                ? new PartitionPlan(state, Origin.REBUILT, manifest, journalParts, leftOut)
+                ? new PartitionPlan(state, Origin.REBUILT, manifest, journalParts, leftOut, hidden)
                 : this;
     }
 
@@ -87,7 +104,8 @@ public record PartitionPlan(
                         journalParts.stream()
                                 .filter(part -> !objectKeys.contains(part.objectKey()))
                                 .toList(),
-                        leftOut);
+                        leftOut,
+                        hidden);
     }
 
     /// Offsets that nothing holds any more.
@@ -121,7 +139,7 @@ public record PartitionPlan(
         lost.forEach(
                 range -> gaps.add(new Gap(range.baseOffset(), range.endOffset(), Gap.Reason.LOST)));
         gaps.sort(Comparator.comparingLong(Gap::baseOffset));
-        return new PartitionPlan(state, origin, manifest, journalParts, gaps);
+        return new PartitionPlan(state, origin, manifest, journalParts, gaps, hidden);
     }
 
     /// The first offset at or behind this one that was not left unused.
@@ -183,6 +201,18 @@ public record PartitionPlan(
                         .filter(ProducerState::isOfSource)
                         .flatMapToLong(producer -> producer.openTxnFirstOffset().stream())
                         .reduce(endOffset(), Math::min));
+    }
+
+    /// The restored end, or the first offset of the oldest transaction that is open there.
+    public long stableEnd() {
+        return Math.max(logStart(), firstOpenOffset());
+    }
+
+    /// As [#stableEnd], also where that transaction's first records are deleted.
+    public long firstOpenOffset() {
+        return state.producers().stream()
+                .flatMapToLong(producer -> producer.openTxnFirstOffset().stream())
+                .reduce(endOffset(), Math::min);
     }
 
     /// Leader epochs of the new generation are above this.

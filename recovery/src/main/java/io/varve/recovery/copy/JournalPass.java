@@ -58,7 +58,7 @@ final class JournalPass {
         private OptionalLong endIndex = OptionalLong.empty();
     }
 
-    /// @param ordinary false for END, and where a topic is restored
+    /// @param ordinary false for END, and where a topic is restored or records are put back
     private record Told(ObjectName.Journal name, long endIndex, boolean ordinary, List<Job> jobs) {}
 
     JournalPass(CopySource source, CopyTarget target, CopyOptions options) {
@@ -203,7 +203,11 @@ final class JournalPass {
                                 direct.bytes(),
                                 There.NOTHING));
             }
-            ordinary &= section.facts().stream().noneMatch(ControlFact.Adopted.class::isInstance);
+            ordinary &=
+                    section.facts().stream()
+                            .noneMatch(fact ->
+                                    fact instanceof ControlFact.Adopted
+                                            || fact instanceof ControlFact.PutBack);
             if (name.shard().isMetadata() && section.hasRecords()) {
                 ordinary &=
                         SectionReader.of(

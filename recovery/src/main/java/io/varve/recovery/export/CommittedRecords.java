@@ -169,6 +169,7 @@ public final class CommittedRecords implements AutoCloseable {
         void open(BatchHeader batch) throws ObjectStoreException, RecoveryException {
             if (batch.isControl()
                     || batch.recordCount() == 0
+                    || plan.hidden().contains(batch.baseOffset())
                     || (batch.isTransactional() && !isCommitted(batch))) {
                 return;
             }

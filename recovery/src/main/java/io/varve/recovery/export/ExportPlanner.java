@@ -185,8 +185,14 @@ public final class ExportPlanner {
         return cuts;
     }
 
+    /// A repeated run must skip the same records as the first one.
     private static String versionOf(PartitionPlan plan) {
-        return plan.state().manifest().generation() + "-" + plan.state().manifest().version();
+        return plan.state().manifest().generation()
+                + "-"
+                + plan.state().manifest().version()
+                + (plan.hidden().isEmpty()
+                        ? ""
+                        : "-" + Integer.toHexString(plan.hidden().toLine().hashCode()));
     }
 
     private static ExportTopic topic(

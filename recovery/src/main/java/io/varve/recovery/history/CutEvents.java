@@ -215,6 +215,7 @@ final class CutEvents {
                 moves.topics.size() == 1 ? moves.topics.iterator().next() : null,
                 null,
                 null,
+                null,
                 what,
                 1,
                 Instant.ofEpochMilli(moves.lastMs),

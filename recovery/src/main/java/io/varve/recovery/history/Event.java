@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.recovery.history;
 
+import io.varve.manifest.metadata.HiddenStretch;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Collections;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param time of the first one, by a broker's clock
 /// @param topic, group null when it is not about exactly one
 /// @param setting null unless one was changed
+/// @param stretch null unless one was left out
 /// @param what for people
 /// @param count how many it stands for, the last of them at `lastTime`
 /// @param offsets how many were cut off
@@ -29,6 +31,7 @@ public record Event(
         @Nullable String topic,
         @Nullable String group,
         @Nullable Setting setting,
+        HiddenStretch.@Nullable Times stretch,
         String what,
         long count,
         Instant lastTime,
@@ -48,6 +51,8 @@ public record Event(
         RECORDS_EXPIRED,
         /// By either: the bucket does not tell.
         RECORDS_CUT,
+        /// By `varve recover leave-out`.
+        RECORDS_LEFT_OUT,
         GROUP_RESET,
         GROUP_DELETED,
         OFFSETS_DELETED,
@@ -101,16 +106,34 @@ public record Event(
     static Event at(
             long timeMs, Kind kind, @Nullable String topic, @Nullable String group, String what) {
         Instant time = Instant.ofEpochMilli(timeMs);
-        return new Event(time, kind, topic, group, null, what, 1, time, 0, time.minusMillis(1));
+        return new Event(
+                time, kind, topic, group, null, null, what, 1, time, 0, time.minusMillis(1));
     }
 
     Event with(Setting changed) {
-        return new Event(time, kind, topic, group, changed, what, count, lastTime, offsets, before);
+        return new Event(
+                time, kind, topic, group, changed, stretch, what, count, lastTime, offsets, before);
+    }
+
+    Event with(HiddenStretch hidden) {
+        return new Event(
+                time,
+                kind,
+                topic,
+                group,
+                setting,
+                hidden.times(),
+                what,
+                count,
+                lastTime,
+                hidden.offsets(),
+                before);
     }
 
     Event withBefore(Instant earlier) {
         return new Event(
-                time, kind, topic, group, setting, what, count, lastTime, offsets, earlier);
+                time, kind, topic, group, setting, stretch, what, count, lastTime, offsets,
+                earlier);
     }
 
     /// This one and a later one together.
@@ -121,6 +144,7 @@ public record Event(
                 Objects.equals(topic, later.topic) ? topic : null,
                 group,
                 setting,
+                stretch,
                 what,
                 count + later.count,
                 Collections.max(List.of(lastTime, later.lastTime)),

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +41,7 @@ final class Events {
                     event.topic(),
                     event.group(),
                     setting == null
-                            ? ""
+                            ? Objects.toString(event.stretch(), "")
                             : setting.scope() + " " + setting.of() + " " + setting.name());
         }
     }

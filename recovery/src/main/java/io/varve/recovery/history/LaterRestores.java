@@ -23,14 +23,25 @@ import org.apache.kafka.image.TopicImage;
 ///
 /// @param ends by restores of the cluster
 /// @param present the newest metadata, which tells of restores of topics
-record LaterRestores(Map<PartitionId, Long> ends, MetadataImage present) {
-    /// Generations form a tree: both branches count, up to the generation from which they part.
+public record LaterRestores(Map<PartitionId, Long> ends, MetadataImage present) {
     static LaterRestores of(ObjectStore store, Span span)
             throws ObjectStoreException, RecoveryException {
-        Map<PartitionId, Long> ends = new HashMap<>();
         int newest = Lineage.read(store).source();
+        return new LaterRestores(
+                sharedEnds(store, span.generation(), newest),
+                (span.generation() == newest
+                                ? span.last()
+                                : BucketSnapshot.outline(store, Moment.NEWEST_TICK))
+                        .metadata());
+    }
+
+    /// Up to where two generations have the same records; no entry where no restore lies between.
+    /// Generations form a tree: both branches count, up to the generation from which they part.
+    public static Map<PartitionId, Long> sharedEnds(ObjectStore store, int earlier, int newest)
+            throws ObjectStoreException, RecoveryException {
+        Map<PartitionId, Long> ends = new HashMap<>();
         int now = newest;
-        int then = span.generation();
+        int then = earlier;
         while (now != then) {
             int later = Math.max(now, then);
             Cut cut =
@@ -47,12 +58,7 @@ record LaterRestores(Map<PartitionId, Long> ends, MetadataImage present) {
                 then = cut.fromGeneration();
             }
         }
-        return new LaterRestores(
-                ends,
-                (span.generation() == newest
-                                ? span.last()
-                                : BucketSnapshot.outline(store, Moment.NEWEST_TICK))
-                        .metadata());
+        return ends;
     }
 
     PastOffsets.Committed applyTo(PastOffsets.Committed past) {

@@ -2,6 +2,8 @@
 package io.varve.recovery.history;
 
 import io.varve.manifest.metadata.ClusterSettings;
+import io.varve.manifest.metadata.HiddenStretch;
+import io.varve.manifest.metadata.MountRow;
 import io.varve.manifest.metadata.RestoreWindow;
 import io.varve.manifest.metadata.RetentionLimits;
 import java.time.Instant;
@@ -92,6 +94,10 @@ final class MetadataEvents {
                 change(timeMs, config, comingOrGoing);
             }
         }
+        leftOut(records).stream()
+                .filter(stretch ->
+                        !created.containsKey(stretch.topicId()) && !isMounted(stretch.topicId()))
+                .forEach(stretch -> add(timeMs, stretch));
         created.forEach((id, name) -> {
             noteRetention(id, name, 0);
             events.add(
@@ -111,6 +117,46 @@ final class MetadataEvents {
                                 names.get(id),
                                 null,
                                 "more partitions: " + more)));
+    }
+
+    private static List<HiddenStretch> leftOut(List<ApiMessage> records) {
+        Map<String, String> rows = new HashMap<>();
+        for (ApiMessage record : records) {
+            if (record instanceof ConfigRecord row
+                    && HiddenStretch.isRecord(row)
+                    && row.value() != null) {
+                rows.put(row.name(), row.value());
+            }
+        }
+        return HiddenStretch.fromRows(rows);
+    }
+
+    /// Only its writer can undo what is left out of a mounted topic.
+    private boolean isMounted(Uuid id) {
+        return configs.getOrDefault(
+                        new ConfigResource(ConfigResource.Type.TOPIC, names.getOrDefault(id, "")),
+                        Map.of())
+                .containsKey(MountRow.MARK);
+    }
+
+    private void add(long timeMs, HiddenStretch stretch) {
+        String what =
+                "offsets="
+                        + stretch.offsets()
+                        + ", partitions="
+                        + stretch.partitions().size()
+                        + ", written from "
+                        + Instant.ofEpochMilli(stretch.times().fromMs())
+                        + " until "
+                        + Instant.ofEpochMilli(stretch.times().untilMs());
+        events.add(
+                Event.at(
+                                timeMs,
+                                Event.Kind.RECORDS_LEFT_OUT,
+                                names.get(stretch.topicId()),
+                                null,
+                                what)
+                        .with(stretch));
     }
 
     private String remove(long timeMs, Uuid id) {

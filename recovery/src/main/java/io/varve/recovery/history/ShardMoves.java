@@ -151,6 +151,8 @@ final class ShardMoves {
             PartitionState then = before.starts().get(now.id());
             if (then == null) {
                 unknown |= now.logStart() > 0;
+            } else if (now.logStart() < then.logStart()) {
+                unknown = true;
             } else if (now.logStart() > then.logStart()) {
                 moves.add(
                         new StartMove(
@@ -202,6 +204,7 @@ final class ShardMoves {
             switch (fact) {
                 case ControlFact.Opened opened -> starts.put(id, opened.startOffset());
                 case ControlFact.Adopted adopted -> starts.put(id, adopted.logStart());
+                case ControlFact.PutBack back -> starts.put(id, back.logStart());
                 case ControlFact.LogStartMoved(long to) -> {
                     long from = Objects.requireNonNullElse(starts.put(id, to), 0L);
                     moves.add(

@@ -2,6 +2,7 @@
 package io.varve.recovery.restore;
 
 import io.varve.manifest.metadata.ClusterSettings;
+import io.varve.manifest.metadata.HiddenStretch;
 import io.varve.manifest.metadata.MetadataFold;
 import io.varve.manifest.metadata.MetadataRecords;
 import io.varve.manifest.metadata.RestoredOffsets;
@@ -12,7 +13,10 @@ import io.varve.objectstore.ParallelReads;
 import io.varve.recovery.content.TopicPlan;
 import io.varve.recovery.retention.RetentionGuards;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.image.MetadataImage;
@@ -34,6 +38,7 @@ public final class RestoredSettings {
     static boolean replaces(ConfigRecord record) {
         return ClusterSettings.isRecord(record)
                 || RetentionGuard.isRecord(record)
+                || HiddenStretch.isRecord(record)
                 || RestoredOffsets.isRecord(record);
     }
 
@@ -51,6 +56,20 @@ public final class RestoredSettings {
         if (topics.stream()
                 .anyMatch(topic -> topic.name().equals(Topic.GROUP_METADATA_TOPIC_NAME))) {
             records.add(RestoredOffsets.unopened());
+        }
+        Map<Uuid, TopicPlan> alive = new HashMap<>();
+        topics.forEach(topic -> alive.put(topic.id(), topic));
+        for (Uuid id :
+                HiddenStretch.all(lost.configs()).stream()
+                        .map(HiddenStretch::topicId)
+                        .distinct()
+                        .toList()) {
+            TopicPlan topic = alive.get(id);
+            records.addAll(
+                    HiddenStretch.records(
+                            topic == null
+                                    ? HiddenStretch.of(lost.configs(), id)
+                                    : topic.stretchesFor(id, lost.configs())));
         }
         return records.stream().map(MetadataRecords::serialize).toList();
     }

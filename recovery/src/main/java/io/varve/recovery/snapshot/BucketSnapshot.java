@@ -6,6 +6,8 @@ import io.varve.manifest.PartitionId;
 import io.varve.manifest.checkpoint.ShardCheckpoint.ClosedPartition;
 import io.varve.manifest.generation.Cut;
 import io.varve.manifest.key.BucketKeys;
+import io.varve.manifest.metadata.HiddenOffsets;
+import io.varve.manifest.metadata.HiddenStretch;
 import io.varve.manifest.metadata.LinkedTopic;
 import io.varve.manifest.metadata.MountRow;
 import io.varve.manifest.metadata.Tick;
@@ -36,6 +38,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
 
 /// A cluster as its bucket has it at one moment: the one way to read a bucket's state. Writes
 /// nothing; the cluster may be running.
@@ -68,6 +71,7 @@ public final class BucketSnapshot {
     private final ObjectStore store;
     private final ClusterHistory history;
     private final TopicAssembly assembly;
+    private final Map<PartitionId, HiddenOffsets> hidden;
     private final List<TopicPlan> topics;
     private final List<Finding> findings;
 
@@ -82,7 +86,9 @@ public final class BucketSnapshot {
         this.history = history;
         this.findings = findings;
         this.assembly = history.assemble(store, listing, findings, detail);
-        this.topics = assembly.topics();
+        this.hidden =
+                HiddenStretch.byPartition(HiddenStretch.all(history.metadata().image().configs()));
+        this.topics = assembly.topics().stream().map(topic -> topic.hiding(hidden)).toList();
     }
 
     /// The whole cluster.
@@ -108,10 +114,24 @@ public final class BucketSnapshot {
                     end.ignoreTicks(),
                     detail);
         }
-        Moment.Exact tick = new TickFinder(store).find(moment);
+        return past(store, new TickFinder(store).find(moment), null, detail);
+    }
+
+    /// As [#forTopics] of a later tick of the same generation, as if no record had been deleted or
+    /// compacted since this one. It holds the indexes of all journals in between. Only the
+    /// partitions' records are right in it: **no cluster can be restored from it.**
+    public BucketSnapshot extendedTo(Moment.Exact later)
+            throws ObjectStoreException, RecoveryException {
+        return past(store, later, history.tick(), Detail.WHOLE);
+    }
+
+    private static BucketSnapshot past(
+            ObjectStore store, Moment.Exact tick, @Nullable StoredTick since, Detail detail)
+            throws ObjectStoreException, RecoveryException {
         List<Finding> findings = new ArrayList<>();
         PastHistory history =
-                new PastHistory(store, Lineage.read(store).backTo(store, tick), tick, detail);
+                new PastHistory(store, Lineage.read(store).backTo(store, tick), tick, detail)
+                        .keepingSince(since);
         try (EarlyListing listing = new EarlyListing(store, detail)) {
             return new BucketSnapshot(
                     store, history.read(listing, findings), listing, findings, detail);
@@ -434,6 +454,6 @@ public final class BucketSnapshot {
             Map<Integer, ClosedPartition> closed)
             throws ObjectStoreException, RecoveryException {
         ClosedTopic topic = new ClosedTopic(store, lineage(), name, id, open, history.shards());
-        return new Deleted(topic.plan(closed), topic.findings());
+        return new Deleted(topic.plan(closed).hiding(hidden), topic.findings());
     }
 }

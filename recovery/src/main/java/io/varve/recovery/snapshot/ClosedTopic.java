@@ -326,6 +326,8 @@ final class ClosedTopic {
             for (ControlFact fact : section.facts()) {
                 if (fact instanceof ControlFact.LogStartMoved moved) {
                     current.moveLogStart(Math.min(moved.logStart(), current.highWatermark()));
+                } else if (fact instanceof ControlFact.PutBack back) {
+                    current.putBack(back.logStart(), back.manifest(), back.epochs());
                 }
             }
         }

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the shards of a generation up to one tick, and nothing after it: as if the cluster had
 /// been lost when the tick's record reached the bucket. Owner: the planner's thread.
@@ -40,6 +41,7 @@ final class PastHistory {
     private final Moment.Exact place;
     private final Detail detail;
     private PointedObjects pointed = PointedObjects.NONE;
+    private @Nullable StoredTick since;
 
     private record Read(ShardSurvey survey, ShardHistory history, List<Finding> findings) {
         boolean leadsTo(long endIndex) {
@@ -53,6 +55,12 @@ final class PastHistory {
         this.lineage = lineage;
         this.place = place;
         this.detail = detail;
+    }
+
+    /// Data shards keep what was deleted or compacted after an earlier tick of the generation.
+    PastHistory keepingSince(@Nullable StoredTick earlier) {
+        since = earlier;
+        return this;
     }
 
     /// @param listing begun when the metadata is known
@@ -93,12 +101,29 @@ final class PastHistory {
             }
         }
         all.forEach(read -> findings.addAll(read.findings()));
+        // The time of storing decides which manifest version each partition begins with.
         return new ClusterHistory(
                 new BucketSurvey(lineage, all.stream().map(Read::survey).toList(), List.of()),
                 all.stream().map(Read::history).toList(),
                 fold,
-                tick,
+                since == null ? tick : new StoredTick(tick.tick(), since.time()),
                 true);
+    }
+
+    /// Where a shard was at the earlier tick; its beginning if it came later.
+    private long startsKeptFrom(ShardSurvey shard) {
+        if (since == null || shard.shard().isMetadata()) {
+            return Long.MAX_VALUE;
+        }
+        return since.tick()
+                .endOf(shard.shard())
+                .orElse(
+                        shard.shard().isRebuilt()
+                                ? shard.checkpoints().stream()
+                                        .mapToLong(PastHistory::indexOf)
+                                        .min()
+                                        .orElse(0)
+                                : 0);
     }
 
     /// New shards of moves that took no part in the tick. Their old shard has let a partition go,
@@ -163,7 +188,13 @@ final class PastHistory {
     /// A replaced leader may have put a checkpoint late, at an index inside a real journal. The
     /// real journals then lead to the tick only from an older checkpoint.
     private Read readToTick(ShardSurvey shard, long endIndex) throws ObjectStoreException {
-        Read first = readFrom(shard, endIndex, pointed.checkpointMax(shard.shard(), endIndex));
+        Read first =
+                readFrom(
+                        shard,
+                        endIndex,
+                        Math.min(
+                                startsKeptFrom(shard),
+                                pointed.checkpointMax(shard.shard(), endIndex)));
         Read read = first;
         for (int tries = 0; tries < OLDER_CHECKPOINTS_MAX && !read.leadsTo(endIndex); tries++) {
             long checkpoint = read.history().checkpointIndex().orElse(0);
@@ -180,6 +211,7 @@ final class PastHistory {
         List<Finding> findings = new ArrayList<>();
         ShardHistory history =
                 new ShardReader(store, lineage.identity().clusterId(), shard, findings, detail)
+                        .keepingStartsFrom(startsKeptFrom(shard))
                         .readAtEarlier(endIndex, checkpointMax);
         return new Read(shard, history, findings);
     }

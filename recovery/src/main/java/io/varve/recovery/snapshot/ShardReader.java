@@ -75,6 +75,7 @@ final class ShardReader {
     private final List<StoredTick> ticks = new ArrayList<>();
     private OptionalLong tickEnd = OptionalLong.empty();
     private boolean earlier;
+    private long startsKeptFrom = Long.MAX_VALUE;
     private @Nullable AfterTick afterTick;
     private @Nullable ShardHistory replaced;
     private JournalOpener opener;
@@ -148,6 +149,12 @@ final class ShardReader {
         return readFrom(checkpointMax);
     }
 
+    /// Journals from this index on move no log start.
+    ShardReader keepingStartsFrom(long index) {
+        startsKeptFrom = index;
+        return this;
+    }
+
     /// A rebuilt shard as a restore to a tick from before the rebuild leaves it: all its journals
     /// come after the tick.
     ///
@@ -165,6 +172,7 @@ final class ShardReader {
     /// @param checkpointMax no later checkpoint is used
     ShardHistory readFrom(long checkpointMax) throws ObjectStoreException {
         readCheckpoint(checkpointMax);
+        walk.keepStartsFrom(startsKeptFrom);
         readJournals();
         noteTickEnd(walk.endIndex());
         AfterTick after = spansTick ? null : afterTick;

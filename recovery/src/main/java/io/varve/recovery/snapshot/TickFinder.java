@@ -50,6 +50,13 @@ public final class TickFinder {
         };
     }
 
+    /// When the tick at a place began, by the controller's clock.
+    public long timeMsOf(Moment.Exact place) throws ObjectStoreException, RecoveryException {
+        Tick known = found.get(place);
+        return (known != null ? known : BucketSnapshot.outline(store, place).tick().orElseThrow())
+                .timeMs();
+    }
+
     /// The tick at a place, if its generation has no later one.
     Optional<Tick> ifLast(Moment.Exact place) throws ObjectStoreException, RecoveryException {
         return log(Lineage.read(store), place.generation())

@@ -361,12 +361,13 @@ final class TopicAssembly {
         }
     }
 
-    /// The manifest of an undeleted or imported partition whose shard has not journaled it yet.
+    /// The manifest of an undeleted or imported partition whose shard has not journaled it yet. The
+    /// merger may have written versions meanwhile, but no segment has new records.
     private Optional<PartitionManifest> justImported(TopicDocument topic, PartitionId id)
             throws ObjectStoreException {
+        Optional<RestoredRow> row = RestoredRow.of(image.configs(), id);
         Optional<ManifestRef> named =
-                RestoredRow.of(image.configs(), id)
-                        .map(RestoredRow::manifest)
+                row.map(RestoredRow::manifest)
                         .filter(ref -> ref.generation() == sourceGeneration && !gone.contains(id));
         try {
             if (named.isPresent() && history.exact()) {
@@ -375,7 +376,10 @@ final class TopicAssembly {
             return named.isEmpty()
                     ? Optional.empty()
                     : ManifestStore.newest(store, topic.topicName(), id, sourceGeneration)
-                            .filter(newest -> newest.ref().equals(named.get()));
+                            .filter(newest ->
+                                    newest.generation() == sourceGeneration
+                                            && newest.archivedEnd()
+                                                    == row.orElseThrow().endOffset());
         } catch (ObjectStoreException.NotFound | CorruptObjectException _) {
             return Optional.empty();
         }

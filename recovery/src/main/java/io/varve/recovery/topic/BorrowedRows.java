@@ -24,7 +24,7 @@ import java.util.Optional;
 /// The rows by which a new partition names the records of a planned one where they are: in its
 /// segments, and after those in sections of journals or in the direct segments that journals name.
 /// Reads pages, no records. Owner: the caller's thread.
-final class BorrowedRows {
+public final class BorrowedRows {
 
     /// A row serves about so much of a section at most: the merger makes a segment of it in memory.
     private static final long ROW_BYTES = 8 << 20;
@@ -35,13 +35,15 @@ final class BorrowedRows {
     private final PartitionPlan plan;
     private final List<AbortedTxn> aborted;
     private final long nowMs;
+    private final long endOffset;
     private final List<SegmentEntry> entries = new ArrayList<>();
     private final List<Gap> gaps = new ArrayList<>();
     private long position;
 
-    private BorrowedRows(PartitionEnding ending, long nowMs) {
-        this.plan = ending.plan();
-        this.aborted = ending.opening().opened().aborted();
+    private BorrowedRows(PartitionPlan plan, List<AbortedTxn> aborted, long endOffset, long nowMs) {
+        this.plan = plan;
+        this.aborted = aborted;
+        this.endOffset = endOffset;
         this.nowMs = nowMs;
         this.position = plan.logStart();
     }
@@ -51,13 +53,22 @@ final class BorrowedRows {
     /// @throws CorruptObjectException the plan has a hole
     static SegmentRun of(ObjectStore store, PartitionEnding ending, long nowMs)
             throws ObjectStoreException {
-        return new BorrowedRows(ending, nowMs).read(store);
+        PartitionPlan plan = ending.plan();
+        return new BorrowedRows(plan, ending.opening().opened().aborted(), plan.endOffset(), nowMs)
+                .read(store);
+    }
+
+    /// From the log start to an offset below which no transaction is open.
+    public static SegmentRun below(
+            ObjectStore store, PartitionPlan plan, long endOffset, long nowMs)
+            throws ObjectStoreException {
+        return new BorrowedRows(plan, plan.state().aborted(), endOffset, nowMs).read(store);
     }
 
     private SegmentRun read(ObjectStore store) throws ObjectStoreException {
         PartitionManifest manifest = plan.manifest().orElse(null);
         if (manifest != null) {
-            long end = Math.min(manifest.archivedEnd(), plan.archivedEnd());
+            long end = Math.min(endOffset, Math.min(manifest.archivedEnd(), plan.archivedEnd()));
             for (PageRef page : manifest.pagesIn(position, end)) {
                 add(
                         manifest,
@@ -70,15 +81,15 @@ final class BorrowedRows {
         }
         for (JournalPart part : plan.journalParts()) {
             passLeftOut();
-            if (part.section().endOffset() > position) {
+            if (position < endOffset && part.section().endOffset() > position) {
                 part.holders(store).forEach(this::add);
             }
         }
         passLeftOut();
-        if (position < plan.endOffset()) {
+        if (position < endOffset) {
             throw missing();
         }
-        return new SegmentRun(plan.logStart(), plan.endOffset(), entries, gaps);
+        return new SegmentRun(plan.logStart(), endOffset, entries, gaps);
     }
 
     private void add(PartitionManifest manifest, SegmentRun rows, long end) {
@@ -99,7 +110,7 @@ final class BorrowedRows {
 
     /// Offsets that an earlier restore of the cluster left unused.
     private void passLeftOut() {
-        long next = Math.min(PartitionPlan.skip(plan.leftOut(), position), plan.endOffset());
+        long next = Math.min(PartitionPlan.skip(plan.leftOut(), position), endOffset);
         if (next > position) {
             gaps.add(new Gap(position, next, Gap.Reason.LOST));
             position = next;
@@ -108,7 +119,7 @@ final class BorrowedRows {
 
     private void add(JournalPart part) {
         PackSection section = part.section();
-        long end = Math.min(section.endOffset(), plan.endOffset());
+        long end = Math.min(section.endOffset(), endOffset);
         if (position < end && section.baseOffset() > position) {
             throw missing();
         }

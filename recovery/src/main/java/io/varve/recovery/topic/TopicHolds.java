@@ -30,8 +30,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -45,7 +47,7 @@ import org.apache.kafka.common.Uuid;
 public final class TopicHolds {
 
     /// A loan that is older is not opened any more; after twice the time it is removed.
-    static final Duration LOAN_LIMIT = Duration.ofMinutes(30);
+    public static final Duration LOAN_LIMIT = Duration.ofMinutes(30);
 
     /// An interrupted copy can be continued for so long after its last write.
     private static final Duration COPY_KEPT = Duration.ofDays(7);
@@ -54,6 +56,7 @@ public final class TopicHolds {
     private static final Duration REPLACED_KEPT = Duration.ofMinutes(2);
 
     private static final int DELETED_AT_ONCE = 500;
+    private static final int PUTS_MAX = 5;
 
     private final ObjectStore store;
     private final int generation;
@@ -110,13 +113,16 @@ public final class TopicHolds {
 
     /// Somebody may have deleted the hold.
     private void holdAgain(Uuid id, String name, Instant now) throws ObjectStoreException {
-        Set<String> needed =
-                borrowed(versions(WholeObjects.list(store, BucketKeys.topicPrefix(name, id))));
+        List<ObjectInfo> objects = WholeObjects.list(store, BucketKeys.topicPrefix(name, id));
+        Set<String> needed = borrowed(versions(objects));
+        Set<String> putBack = borrowed(puttingBack(objects));
+        needed.addAll(putBack);
         if (needed.isEmpty()) {
             independent.add(id);
         } else {
+            String run = putBack.isEmpty() ? "" : TopicHold.PUT_BACK;
             var _ =
-                    new TopicHold(name, id, 0, "", now.toEpochMilli(), List.copyOf(needed))
+                    new TopicHold(name, id, 0, run, now.toEpochMilli(), List.copyOf(needed))
                             .put(store);
         }
     }
@@ -127,10 +133,18 @@ public final class TopicHolds {
         if (hold == null) {
             return;
         }
+        boolean putsBack = hold.run().equals(TopicHold.PUT_BACK);
+        independent.remove(hold.topicId());
+        if (putsBack
+                && !holds.getLast().writtenAt().plus(LOAN_LIMIT.multipliedBy(2)).isBefore(now)) {
+            looked.remove(hold.topicId());
+            return; // the manifests that borrow its objects may be still to come
+        }
         List<ObjectInfo> objects =
                 WholeObjects.list(store, BucketKeys.topicPrefix(hold.topicName(), hold.topicId()));
         List<ObjectName.Manifest> versions = versions(objects);
         if (!alive
+                && !putsBack
                 && !looked.containsKey(hold.topicId())
                 && !wasOpened(store, hold.topicName(), hold.topicId())) {
             // An earlier generation may have opened it in its last second.
@@ -159,7 +173,10 @@ public final class TopicHolds {
                 || (alive && lacksManifests(hold, versions))) {
             return;
         }
-        Set<String> needed = hold.keys().isEmpty() ? Set.of() : borrowed(versions);
+        Set<String> needed = hold.keys().isEmpty() ? new HashSet<>() : borrowed(versions);
+        if (putsBack) {
+            needed.addAll(borrowed(puttingBack(objects)));
+        }
         if (needed.isEmpty()) {
             delete(store, holds.stream().map(TopicHold.Listed::key).toList());
             independent.add(hold.topicId());
@@ -181,9 +198,9 @@ public final class TopicHolds {
     }
 
     /// The versions that together borrow all that any version does. Within a generation a version
-    /// borrows no more than the one before it, so that is the oldest of each. Those of earlier
-    /// generations are never deleted: they count until the first of a later one has been, or while
-    /// a marker names them.
+    /// borrows no more than the one before it, but for those of [#puttingBack]. So that is the
+    /// oldest of each. Those of earlier generations are never deleted: they count until the first
+    /// of a later one has been, or while a marker names them.
     private List<ObjectName.Manifest> versions(List<ObjectInfo> objects)
             throws ObjectStoreException {
         Map<PartitionId, TreeMap<Integer, ObjectName.Manifest>> oldest = new TreeMap<>();
@@ -213,6 +230,45 @@ public final class TopicHolds {
             }
         }
         return versions;
+    }
+
+    /// The versions in the bucket that put records back. The newest version of a generation names
+    /// the last of them, and the version before that one names the next.
+    private List<ObjectName.Manifest> puttingBack(List<ObjectInfo> objects)
+            throws ObjectStoreException {
+        Map<String, TreeMap<Long, ObjectName.Manifest>> lines = new HashMap<>();
+        for (ObjectInfo object : objects) {
+            if (BucketKeys.parse(object.key()) instanceof ObjectName.Manifest name) {
+                lines.computeIfAbsent(
+                                name.partition() + " " + name.generation(), _ -> new TreeMap<>())
+                        .put(name.version(), name);
+            }
+        }
+        return ParallelReads.map(lines.values(), this::puttingBack).stream()
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private List<ObjectName.Manifest> puttingBack(TreeMap<Long, ObjectName.Manifest> line)
+            throws ObjectStoreException {
+        List<ObjectName.Manifest> found = new ArrayList<>();
+        Map.Entry<Long, ObjectName.Manifest> next = line.lastEntry();
+        while (next != null) {
+            ObjectName.Manifest name = next.getValue();
+            PartitionManifest.PutBack last =
+                    ManifestStore.read(
+                                    store,
+                                    name.topicName(),
+                                    name.partition(),
+                                    new ManifestRef(name.generation(), name.version()))
+                            .putBack();
+            if (last == null) {
+                break;
+            }
+            found.add(line.ceilingEntry(Math.min(last.version(), name.version())).getValue());
+            next = line.lowerEntry(Math.min(last.version(), name.version()));
+        }
+        return found;
     }
 
     private Set<String> borrowed(List<ObjectName.Manifest> versions) throws ObjectStoreException {
@@ -250,6 +306,30 @@ public final class TopicHolds {
                     .map(row -> row.key(manifest.topicName(), manifest.id()))
                     .toList();
         }
+    }
+
+    /// Adds objects to a living topic's hold, before its manifests borrow them.
+    public static void holdForPutBack(
+            ObjectStore store, String name, Uuid id, Set<String> keys, long nowMs)
+            throws ObjectStoreException {
+        for (int tries = 0; tries < PUTS_MAX; tries++) {
+            Optional<TopicHold.Listed> newest =
+                    TopicHold.list(store).stream()
+                            .map(List::getLast)
+                            .filter(listed -> listed.topicId().equals(id))
+                            .findAny();
+            Set<String> all = new TreeSet<>(keys);
+            if (newest.isPresent()) {
+                newest.get().read(store).ifPresent(hold -> all.addAll(hold.keys()));
+            }
+            int sequence = newest.map(listed -> listed.sequence() + 1).orElse(0);
+            if (new TopicHold(name, id, sequence, TopicHold.PUT_BACK, nowMs, List.copyOf(all))
+                    .put(store)) {
+                return;
+            }
+        }
+        throw new ObjectStoreException.Transient(
+                "others keep changing the topic's hold: topic=" + name, null);
     }
 
     /// Whether a shard has carried the topic: it writes `topic.json`, and after a deletion the

@@ -12,24 +12,19 @@ import io.varve.manifest.partition.ManifestChange;
 import io.varve.manifest.partition.ManifestRank;
 import io.varve.manifest.partition.ManifestStore;
 import io.varve.manifest.partition.SegmentEntry;
-import io.varve.manifest.partition.SegmentOrigin;
 import io.varve.manifest.partition.SegmentRun;
 import io.varve.manifest.state.EpochStart;
-import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.ParallelReads;
 import io.varve.recovery.RecoveryException;
-import io.varve.recovery.content.StoredSizes;
 import io.varve.recovery.snapshot.Lineage;
-import io.varve.recovery.snapshot.ListedTogether;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -66,8 +61,8 @@ public final class TopicLoan {
             return topic.partition(ending.plan());
         }
 
-        String key(SegmentEntry row) {
-            return row.key(topic.name(), id());
+        Borrower borrower() {
+            return new Borrower(topic.name(), id(), rows);
         }
     }
 
@@ -100,7 +95,7 @@ public final class TopicLoan {
             Map<Uuid, List<RestoredTopic.Partition>> written =
                     each(all, lent -> write(lent, lineage)).stream()
                             .collect(Collectors.groupingBy(partition -> partition.id().topicId()));
-            requireThere(all);
+            Borrower.requireObjects(store, all.stream().map(Lent::borrower).toList());
             if (clock.millis() - nowMs > TopicHolds.LOAN_LIMIT.toMillis()) {
                 throw new RecoveryException(
                         "the bucket is too slow: the restore took more than "
@@ -125,7 +120,7 @@ public final class TopicLoan {
     private TopicHold hold(List<Lent> partitions, long nowMs) throws ObjectStoreException {
         TopicTarget topic = partitions.getFirst().topic();
         Set<String> keys = new TreeSet<>();
-        partitions.forEach(lent -> lent.rows().entries().forEach(row -> keys.add(lent.key(row))));
+        partitions.forEach(lent -> keys.addAll(lent.borrower().keys()));
         TopicHold hold = new TopicHold(topic.name(), topic.id(), 0, "", nowMs, List.copyOf(keys));
         if (!hold.put(store)) {
             throw new CorruptObjectException(
@@ -215,30 +210,5 @@ public final class TopicLoan {
         } catch (IOException e) {
             throw new UncheckedIOException(e); // the pack is in memory
         }
-    }
-
-    /// A collector may have deleted an object between the plan and the hold.
-    private void requireThere(List<Lent> all) throws ObjectStoreException {
-        Map<PartitionId, String> lenders = new HashMap<>();
-        for (Lent lent : all) {
-            for (SegmentEntry row : lent.rows().entries()) {
-                if (row.origin() instanceof SegmentOrigin.OtherTopic lender) {
-                    lenders.put(row.ownerOf(lent.id()), lender.topicName());
-                }
-            }
-        }
-        StoredSizes sizes = new StoredSizes(ListedTogether.of(store, lenders));
-        each(
-                all,
-                lent -> {
-                    Map<String, ObjectInfo> there =
-                            sizes.of(lent.topic().name(), lent.id(), lent.rows().entries());
-                    for (SegmentEntry row : lent.rows().entries()) {
-                        if (!there.containsKey(lent.key(row))) {
-                            throw new ObjectStoreException.NotFound("key=" + lent.key(row), null);
-                        }
-                    }
-                    return true;
-                });
     }
 }

@@ -207,7 +207,7 @@ public final class TopicRestore {
         return lineage;
     }
 
-    static RecoveryException gone(ObjectStoreException.NotFound e) {
+    public static RecoveryException gone(ObjectStoreException.NotFound e) {
         return new RecoveryException(
                 "an object of the topic is gone, its undelete time or restore window may be over: "
                         + e.getMessage()

@@ -129,6 +129,10 @@ public record TopicRestorePlan(
             List<String> notes = new ArrayList<>(notes(sources));
             notes.addAll(TopicPlanner.mountsLeftOut(then, request.choice().names()));
             if (request.naming().inPlace()) {
+                if (past && other.isEmpty()) {
+                    notes.add(
+                            "to put deleted records back and keep the later ones, add --keep-later");
+                }
                 notes.add(RecoveryPlan.READERS_WITHOUT_GROUP);
                 notes.add(
                         "a replaced topic has a new id, which franz-go does not take: restart the applications that use it");

@@ -85,7 +85,7 @@ final class RecordVerify {
     }
 
     private boolean compare(BatchHeader batch, long from, long end) {
-        if (batch.isControl()) {
+        if (batch.isControl() || plan.hidden().contains(batch.baseOffset())) {
             return true;
         }
         transactional |= batch.isTransactional();
