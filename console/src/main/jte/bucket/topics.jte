@@ -2,6 +2,7 @@
 @import io.varve.admin.bucket.BucketCost
 @import io.varve.console.bucket.*
 @import io.varve.console.site.*
+@import io.varve.console.topics.Values
 @param Frame frame
 @param OverviewPages.Page page
 !{BucketCost cost = page.usage().cost();}
@@ -24,19 +25,20 @@
     @else
       !{long largest = cost.topics().isEmpty() ? 1 : Math.max(1, cost.topics().getFirst().bytes());}
       <table>
-        <thead><tr><th>Topic</th><th class="share">Share</th><th class="num">Size</th><th class="num">For the window</th><th class="num">A month</th></tr></thead>
+        <thead><tr><th>Topic</th><th class="share">Share</th>@if(page.header().hasBroker())<th class="num">In the bucket</th>@endif<th class="num">Its own objects</th><th class="num">For the window</th><th class="num">A month</th></tr></thead>
         <tbody>
           @for(BucketCost.TopicRow row : cost.topics())
             <tr>
               <td class="name"><a href="${Show.link("/recovery", "topic", row.topic())}" title="Its time line">${row.topic()}</a></td>
               <td><svg class="bar" viewBox="0 0 1000 1" preserveAspectRatio="none" aria-hidden="true"><rect class="tier-bucket" height="1" width="${Math.max(4, Math.round(1000.0 * row.bytes() / largest))}"></rect><rect class="tier-both" height="1" x="${Math.round(1000.0 * (row.bytes() - row.windowBytes()) / largest)}" width="${Math.round(1000.0 * row.windowBytes() / largest)}"></rect></svg></td>
+              @if(page.header().hasBroker())<td class="num">${page.records().containsKey(row.topic()) ? Values.bytes(page.records().get(row.topic()).bucketBytes()) : Show.NONE}</td>@endif
               <td class="num" title="${Show.count(row.bytes(), "byte")} in ${Show.count(row.objects(), "object")}">${Show.bytes(row.bytes())}</td>
               <td class="num muted">${row.windowBytes() == 0 ? Show.NONE : Show.bytes(row.windowBytes())}</td>
               <td class="num">${Show.dollars(row.monthlyUsd())}</td>
             </tr>
           @endfor
           @if(cost.otherTopics().topics() > 0 && page.search().isEmpty())
-            <tr class="muted"><td colspan="2">${Show.count(cost.otherTopics().topics(), "other topic")}</td><td class="num">${Show.bytes(cost.otherTopics().bytes())}</td><td></td><td></td></tr>
+            <tr class="muted"><td colspan="${page.header().hasBroker() ? 3 : 2}">${Show.count(cost.otherTopics().topics(), "other topic")}</td><td class="num">${Show.bytes(cost.otherTopics().bytes())}</td><td></td><td></td></tr>
           @endif
         </tbody>
       </table>
@@ -59,7 +61,7 @@
         @else
           Dollars are bytes times ${"$" + java.math.BigDecimal.valueOf(page.usage().usdPerGibMonth()).stripTrailingZeros().toPlainString()} for each GiB and month, without requests and old versions of objects.
         @endif
-        Journals hold the newest records of all topics, and count for none. A deleted topic is listed while it can be brought back.
+        The newest records of all topics share journals, so they are no topic's own objects yet. A deleted topic is listed while it can be brought back.
       </p>
     </div>
   @endif

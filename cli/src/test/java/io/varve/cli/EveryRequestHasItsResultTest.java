@@ -55,7 +55,9 @@ class EveryRequestHasItsResultTest {
     private enum Undo {
         CLUSTER,
         TOPICS_WITH_GROUPS,
-        REQUESTS_ALONE
+        REQUESTS_ALONE,
+        KEEP_LATER,
+        LEAVE_OUT
     }
 
     @Test
@@ -103,6 +105,8 @@ class EveryRequestHasItsResultTest {
                     }
                     switch (undo) {
                         case CLUSTER -> cluster.goBackTo(cut);
+                        case KEEP_LATER -> trimAndPutBack(cluster.at(), cut, workers);
+                        case LEAVE_OUT -> leaveOut(cluster.at(), cut);
                         case TOPICS_WITH_GROUPS ->
                                 cluster.at()
                                         .done(
@@ -122,6 +126,31 @@ class EveryRequestHasItsResultTest {
                 threads.shutdownNow();
             }
         }
+    }
+
+    /// Workers skip what is cut off before they read it, so only answered requests are.
+    private void trimAndPutBack(TopicClients at, long cut, List<Future<?>> workers)
+            throws Exception {
+        awaitResults(at, workers, "before a trim");
+        List<String> answered = at.read("app-requests");
+        request(at, BATCH);
+        String last = answered.getLast();
+        long end = Long.parseLong(last.substring(last.indexOf('@') + 1));
+        at.deleteRecords("app-requests", end);
+        at.deleteRecords("app-consumer", -1);
+        at.done("recover run --yes --in-place --keep-later --topic app-* --at " + cut);
+        assertThat(at.read("app-requests")).containsAll(answered);
+    }
+
+    private void leaveOut(TopicClients at, long from) throws Exception {
+        request(at, BATCH);
+        String bad = "r" + (requests - 1) + "@";
+        at.done(
+                "recover leave-out --yes --topic app-requests --from "
+                        + from
+                        + " --until "
+                        + at.cut());
+        assertThat(at.read("app-requests")).noneMatch(record -> record.startsWith(bad));
     }
 
     private static void beginAtTheStart(TopicClients at) throws Exception {

@@ -261,7 +261,9 @@ class KeepLaterTest {
         Map<String, String> expected = new HashMap<>();
         IntStream.range(0, keys).forEach(key -> expected.put(String.valueOf(key), "old"));
 
-        CompletableFuture<Run> undo = CompletableFuture.supplyAsync(() -> keepLater("raced", cut));
+        CompletableFuture<Run> undo =
+                CompletableFuture.supplyAsync(
+                        () -> keepLater("raced", cut), Thread.ofPlatform()::start);
         try (var producer = at().producer(Map.of("linger.ms", "0"))) {
             for (int key = 0; !undo.isDone() && key < keys; key++) {
                 producer.send(new ProducerRecord<>("raced", String.valueOf(key), "new")).get();

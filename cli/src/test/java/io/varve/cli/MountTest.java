@@ -38,6 +38,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// One broker mounts the topics of another, and Kafka's consumer must get the same from both.
 class MountTest {
@@ -315,18 +317,7 @@ class MountTest {
     void aMountAndItsGroupsOutliveTheirClusterAndNoToolTakesItForEmpty() throws Exception {
         startAndMount(Map.of());
         here.commit("g", "mounted", 2);
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", here.broker().kafka()))) {
-            admin.incrementalAlterConfigs(
-                            Map.of(
-                                    new ConfigResource(ConfigResource.Type.GROUP, "shared"),
-                                    List.of(
-                                            new AlterConfigOp(
-                                                    new ConfigEntry(
-                                                            "share.auto.offset.reset", "earliest"),
-                                                    AlterConfigOp.OpType.SET))))
-                    .all()
-                    .get();
-        }
+        beginSharesAtTheStart();
         assertThat(shareUntil("c")).containsExactly("a", "b", "c");
         here.done("archive flush");
         String note = "a mounted topic has no records in this bucket";
@@ -363,6 +354,65 @@ class MountTest {
         assertThat(here.offsets("g")).containsEntry("mounted", 2L);
         assertThat(here.done("recover verify").err()).contains(note);
         assertThat(shareUntil("d")).containsExactly("d");
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void groupsThatWereAheadReadWhatTheRestoredWriterGivesTheirOffsets(boolean inPlace)
+            throws Exception {
+        startAndMount(Map.of());
+        beginSharesAtTheStart();
+        long before = writer.cut();
+        writer.write("orders", "x", "y");
+        awaitSame();
+        assertThat(shareUntil("y")).hasSize(5);
+        here.commit("without-epoch", "mounted", 5);
+        here.commit("behind", "mounted", 2);
+        here.done("consume mounted --group with-epoch --from earliest --max 5");
+
+        if (inPlace) {
+            writer.done("recover run --topic orders --in-place --yes --at " + before);
+        } else {
+            writer =
+                    restored(
+                            writer,
+                            "writer",
+                            new Moment.At(Instant.ofEpochMilli(before)),
+                            Map.of());
+        }
+        writer.write("orders", "d", "e", "f");
+        awaitSame();
+
+        for (String group : List.of("without-epoch", "with-epoch")) {
+            await().untilAsserted(
+                            () -> assertThat(here.offsets(group)).isEqualTo(Map.of("mounted", 3L)));
+        }
+        assertThat(here.offsets("behind")).isEqualTo(Map.of("mounted", 2L));
+        assertThat(shareUntil("f")).endsWith("d", "e", "f");
+        here.done("consume mounted --group with-epoch --max 3");
+        here.commit("without-epoch", "mounted", 6);
+        here.broker().close();
+        here = start("here", "first", Map.of());
+        assertThat(here.offsets("with-epoch")).isEqualTo(Map.of("mounted", 6L));
+        assertThat(here.offsets("without-epoch")).isEqualTo(Map.of("mounted", 6L));
+        writer.write("orders", "g");
+        assertThat(shareUntil("g")).containsExactly("g");
+    }
+
+    private void beginSharesAtTheStart() throws Exception {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", here.broker().kafka()))) {
+            admin.incrementalAlterConfigs(
+                            Map.of(
+                                    new ConfigResource(ConfigResource.Type.GROUP, "shared"),
+                                    List.of(
+                                            new AlterConfigOp(
+                                                    new ConfigEntry(
+                                                            "share.auto.offset.reset", "earliest"),
+                                                    AlterConfigOp.OpType.SET))))
+                    .all()
+                    .get();
+        }
     }
 
     private List<String> shareUntil(String last) {

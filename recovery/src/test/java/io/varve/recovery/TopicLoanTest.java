@@ -307,6 +307,47 @@ class TopicLoanTest {
     }
 
     @Test
+    void whatIsPutBackIsHeldUntilNoManifestVersionHasIt() throws Exception {
+        lend(store, source(), newId, 0);
+        Map<Uuid, String> alive = Map.of(newId, "back");
+        PartitionManifest whole = manifest(0);
+        Set<String> keys =
+                whole.entries().stream()
+                        .map(row -> row.key("back", whole.id()))
+                        .collect(Collectors.toSet());
+        dropAll(0);
+        deleteFirstVersion(0);
+        TopicHolds.holdForPutBack(store, "back", newId, keys, clock.millis());
+
+        tendAfter(TopicHolds.LOAN_LIMIT, alive);
+        tendAfter(Duration.ofMinutes(3), alive);
+        assertThat(held()).as("the manifest is still to come").containsAll(keys);
+
+        ManifestStore.commit(
+                store,
+                manifest(0)
+                        .apply(
+                                whole.rank(),
+                                List.of(
+                                        new ManifestDelta.PutBack(
+                                                whole.inline(), whole.epochStarts()))));
+        dropAll(0);
+        tendAfter(Duration.ofDays(30), alive);
+        tendAfter(Duration.ofMinutes(3), alive);
+        assertThat(held())
+                .as("neither the oldest nor the newest version has them")
+                .containsAll(keys);
+
+        store.delete(
+                List.of(
+                        BucketKeys.manifest("back", whole.id(), 1, 2),
+                        BucketKeys.manifest("back", whole.id(), 1, 3)));
+        tendAfter(Duration.ofSeconds(1), alive);
+        tendAfter(Duration.ofHours(2), alive);
+        assertThat(held()).noneMatch(key -> key.contains("/segments/"));
+    }
+
+    @Test
     void aHoldOutlastsAccidentsAndTheDeletionOfItsTopic() throws Exception {
         lend(store, source(), newId, 0);
         new TopicDocument("back", newId, 3, Map.of()).write(store);

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// @param unknown why a broker's part is missing, a line each
 public record TopicFigures(
         int topicCount,
+        int internalTopics,
         int partitions,
         Figures totals,
         List<RateSample> history,
@@ -113,6 +114,7 @@ public record TopicFigures(
         BrokerTopics first = asked.answers().getFirst();
         return new TopicFigures(
                 first.topicCount(),
+                first.internalTopics(),
                 first.partitions(),
                 Figures.of(
                         brokers.values().stream().reduce(LedFigures.NONE, LedFigures::plus),

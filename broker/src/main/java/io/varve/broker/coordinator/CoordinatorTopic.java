@@ -7,8 +7,8 @@ import io.varve.broker.metadata.ClusterMetadata;
 import io.varve.broker.state.Leadership;
 import io.varve.broker.state.ShardListener;
 import io.varve.manifest.PartitionId;
+import io.varve.manifest.metadata.MountRewind;
 import io.varve.manifest.metadata.MountRow;
-import io.varve.manifest.metadata.RebuiltPartition;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -82,7 +82,7 @@ public final class CoordinatorTopic<U> implements AutoCloseable {
                         log,
                         ports.clock(),
                         ports.cut(),
-                        ports::rebuilt,
+                        () -> ports.rebuilt(MountRewind::ownEpoch),
                         id -> MountRow.isMounted(ports.metadata().image().configs(), id.topicId())),
                 loadBytes);
     }
@@ -108,16 +108,7 @@ public final class CoordinatorTopic<U> implements AutoCloseable {
         // Groups are corrected when they are loaded, and a rebuild may have left them beyond an
         // end.
         boolean hasGroups = !name.equals(Topic.TRANSACTION_STATE_TOPIC_NAME);
-        elections =
-                new Elections(
-                        name,
-                        log,
-                        writer,
-                        () ->
-                                hasGroups
-                                        ? RebuiltPartition.revision(
-                                                ports.metadata().image().configs())
-                                        : 0);
+        elections = new Elections(name, log, writer, () -> hasGroups ? ports.rebuiltRevision() : 0);
     }
 
     /// For the coordinator's runtime.

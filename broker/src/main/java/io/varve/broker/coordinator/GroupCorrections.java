@@ -3,6 +3,7 @@ package io.varve.broker.coordinator;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.varve.manifest.metadata.MountRewind;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -55,7 +56,9 @@ final class GroupCorrections implements CommittedLoader.Corrections<CoordinatorR
     GroupCorrections(CoordinatorLog log, HostPorts ports) {
         clock = ports.clock();
         restored = ports.cut().isPresent();
-        lowered = new LoweredOffsets(log, clock, ports.cut(), ports::rebuilt);
+        lowered =
+                new LoweredOffsets(
+                        log, clock, ports.cut(), () -> ports.rebuilt(MountRewind::writerEpoch));
         writer =
                 new CorrectionWriter(
                         log,

@@ -92,6 +92,7 @@ final class LoweredOffsets {
     private static boolean isOfLostRecords(OffsetCommitValue commit, RebuiltPartition row) {
         boolean hasOwnEpoch =
                 commit.leaderEpoch() >= 0
+                        && row.baseEpoch() > 0
                         && !SourceEpochs.isOfSource(commit.leaderEpoch(), row.baseEpoch());
         return commit.offset() > row.endOffset()
                 && (hasOwnEpoch

@@ -12,12 +12,14 @@ public final class TopicFiguresView {
 
     private TopicFiguresView() {}
 
+    /// @param internalTopics how many of `topicCount` are Kafka's own
     /// @param partitions of the topics that count, wherever they are led
     /// @param totals of all topics that the user may describe, or of the one that was asked for
     /// @param history of the same, oldest first
     public record BrokerTopics(
             int nodeId,
             int topicCount,
+            int internalTopics,
             int partitions,
             LedFigures totals,
             List<RateSample> history,

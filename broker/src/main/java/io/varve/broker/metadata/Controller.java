@@ -313,7 +313,7 @@ public final class Controller implements AutoCloseable {
     }
 
     public MountChanges mounts() {
-        return new MountChanges(this, topicPlans);
+        return new MountChanges(this, topicPlans, ports.clock());
     }
 
     /// For the topics of links.

@@ -4,10 +4,16 @@ package io.varve.broker.metadata;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.metadata.HiddenStretch;
 import io.varve.manifest.metadata.MountPlace;
+import io.varve.manifest.metadata.MountRewind;
 import io.varve.manifest.metadata.MountRow;
+import io.varve.manifest.metadata.ShardDirectories;
+import io.varve.manifest.metadata.ShardRow;
+import io.varve.manifest.metadata.ShardTable;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
@@ -16,6 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
 /// The controller's changes to mounted topics. Thread-safe; nothing blocks.
@@ -28,6 +35,7 @@ public final class MountChanges {
 
     private final Controller controller;
     private final TopicPlans plans;
+    private final InstantSource clock;
 
     /// All that the metadata has of a mount.
     ///
@@ -58,7 +66,13 @@ public final class MountChanges {
         }
     }
 
-    MountChanges(Controller controller, TopicPlans plans) {
+    /// Where the writer has gone back to, in one partition.
+    ///
+    /// @param epoch see [MountRewind#writerEpoch]
+    public record WentBack(int partition, long endOffset, int epoch) {}
+
+    MountChanges(Controller controller, TopicPlans plans, InstantSource clock) {
+        this.clock = clock;
         this.controller = controller;
         this.plans = plans;
     }
@@ -98,13 +112,14 @@ public final class MountChanges {
                                                             Map.of(),
                                                             Map.of())),
                                             false);
-                            return withRows(image, topic, mount);
+                            return withRows(image, topic, mount, List.of());
                         },
                         List.of(name)));
     }
 
     /// Changes a mount, unless something else has changed it meanwhile.
-    public CompletableFuture<ApiError> replace(TopicImage topic, Mount before, Mount after) {
+    public CompletableFuture<ApiError> replace(
+            TopicImage topic, Mount before, Mount after, List<WentBack> back) {
         return errorOf(
                 controller.changeTopics(
                         image ->
@@ -112,7 +127,8 @@ public final class MountChanges {
                                         ? withRows(
                                                 image,
                                                 plans.grow(image, topic, after.places().size()),
-                                                after)
+                                                after,
+                                                rewinds(image, topic, after, back))
                                         : refused(
                                                 topic.name(),
                                                 new ApiError(
@@ -130,14 +146,44 @@ public final class MountChanges {
                         List.of(new TopicToDelete.ById(topic.id())), REMOVE_LIMIT_MS));
     }
 
+    /// The metadata may lack a shard's last elections, but they are fewer than the step of a shift.
+    private List<MountRewind> rewinds(
+            MetadataImage image, TopicImage topic, Mount after, List<WentBack> back) {
+        ShardTable shards = ShardTable.of(image.configs());
+        List<MountRewind> rewinds = new ArrayList<>();
+        for (WentBack each : back) {
+            PartitionRegistration own =
+                    Objects.requireNonNull(topic.partitions().get(each.partition()));
+            long term =
+                    shards.row(ShardDirectories.shardOf(own.directories[0]).orElseThrow())
+                            .map(ShardRow::term)
+                            .orElse(0L);
+            rewinds.add(
+                    new MountRewind(
+                            new PartitionId(topic.id(), each.partition()),
+                            each.endOffset(),
+                            each.epoch(),
+                            Math.toIntExact(
+                                    own.leaderEpoch
+                                            + term
+                                            + after.places().get(each.partition()).epochShift()),
+                            clock.millis()));
+        }
+        return rewinds;
+    }
+
     private static Plan<List<TopicResult>> withRows(
-            MetadataImage image, Plan<List<TopicResult>> plan, Mount mount) {
+            MetadataImage image,
+            Plan<List<TopicResult>> plan,
+            Mount mount,
+            List<MountRewind> rewinds) {
         TopicResult topic = plan.result().getFirst();
         if (!topic.ok()) {
             return plan;
         }
         List<ApiMessageAndVersion> records = new ArrayList<>(plan.records());
         records.add(mount.row().record(topic.id()));
+        rewinds.forEach(rewind -> records.add(rewind.record()));
         for (int number = 0; number < mount.places().size(); number++) {
             PartitionId id = new PartitionId(topic.id(), number);
             MountPlace place = mount.places().get(number);

@@ -255,7 +255,7 @@ final class BucketFollower implements AutoCloseable {
                 if (after.equals(before)) {
                     freshness.read(nowNs);
                 } else if (changing.add(id)) {
-                    change(image.topics().getTopic(id), before, after, freshness);
+                    change(image.topics().getTopic(id), before, after, state, freshness);
                 }
             });
         } catch (ObjectStoreException | RecoveryException | RuntimeException e) {
@@ -263,7 +263,8 @@ final class BucketFollower implements AutoCloseable {
         }
     }
 
-    private void change(TopicImage topic, Mount before, Mount after, Freshness freshness) {
+    private void change(
+            TopicImage topic, Mount before, Mount after, WriterState state, Freshness freshness) {
         LOG.info(
                 "mounted topic has changed at its writer: topic={}, writerTopicId={}, partitions={}, stopped={}",
                 topic.name(),
@@ -275,7 +276,7 @@ final class BucketFollower implements AutoCloseable {
         var _ =
                 parts.controller()
                         .mounts()
-                        .replace(topic, before, after)
+                        .replace(topic, before, after, state.wentBack(before, after))
                         .whenComplete((_, _) -> changing.remove(topic.id()));
     }
 

@@ -140,7 +140,11 @@ public record MountCommands(MountParts parts) {
         // The follower of an unchanged bucket writes the rows.
         return bucket.equals(before.row().bucket())
                 ? Outcome.DONE
-                : Outcome.of(parts.controller().mounts().replace(present, before, after).join());
+                : Outcome.of(
+                        parts.controller()
+                                .mounts()
+                                .replace(present, before, after, writer.wentBack(before, after))
+                                .join());
     }
 
     /// On the controller.

@@ -3,12 +3,15 @@ package io.varve.broker.mount;
 
 import io.varve.broker.metadata.ClusterMetadata;
 import io.varve.broker.metadata.MountChanges.Mount;
+import io.varve.broker.metadata.MountChanges.WentBack;
+import io.varve.manifest.PartitionId;
 import io.varve.manifest.ShardId;
 import io.varve.manifest.generation.Cut;
 import io.varve.manifest.metadata.ClusterSettings;
 import io.varve.manifest.metadata.HiddenStretch;
 import io.varve.manifest.metadata.MountPlace;
 import io.varve.manifest.metadata.MountRow;
+import io.varve.manifest.metadata.RebuiltPartition;
 import io.varve.manifest.metadata.RestoredRow;
 import io.varve.manifest.metadata.RetentionLimits;
 import io.varve.manifest.metadata.ShardDirectories;
@@ -16,6 +19,8 @@ import io.varve.manifest.metadata.ShardRow;
 import io.varve.manifest.metadata.ShardTable;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -108,6 +113,60 @@ record WriterState(int generation, Optional<Cut> cut, MetadataImage image) {
                 places,
                 configs(bucket, topic),
                 HiddenStretch.of(image.configs(), topic.id()));
+    }
+
+    /// The partitions that a restore or a rebuild has ended earlier since the mount last followed.
+    List<WentBack> wentBack(Mount before, Mount after) {
+        if (!after.row().stopped().isEmpty()) {
+            return List.of();
+        }
+        Uuid topicId = after.row().topicId();
+        Map<Integer, WentBack> restored = new HashMap<>();
+        cut.stream()
+                .flatMap(known -> known.partitions().stream())
+                .filter(row -> after.row().topicIds().contains(row.id().topicId()))
+                .forEach(row ->
+                        restored.merge(
+                                row.id().partition(),
+                                new WentBack(
+                                        row.id().partition(), row.endOffset(), row.firstEpoch()),
+                                (one, other) -> row.id().topicId().equals(topicId) ? other : one));
+        List<WentBack> all = new ArrayList<>();
+        for (int number = 0; number < before.places().size(); number++) {
+            ShardId old = before.places().get(number).shard();
+            ShardId now = after.places().get(number).shard();
+            PartitionId id = new PartitionId(topicId, number);
+            List<WentBack> found = new ArrayList<>();
+            if (old != null && now == null) {
+                found.add(new WentBack(number, 0, 0));
+            } else if (old != null && now != null) {
+                if (old.generation() != now.generation() && restored.containsKey(number)) {
+                    found.add(restored.get(number));
+                }
+                if (!topicId.equals(before.row().topicId())) {
+                    RestoredRow.of(image.configs(), id)
+                            .ifPresent(row ->
+                                    found.add(
+                                            new WentBack(
+                                                    id.partition(),
+                                                    row.endOffset(),
+                                                    row.baseEpoch())));
+                }
+                if (old.generation() == now.generation()
+                        && old.shard() == now.shard()
+                        && old.incarnation() != now.incarnation()) {
+                    RebuiltPartition.of(image.configs(), id)
+                            .ifPresent(row ->
+                                    found.add(
+                                            new WentBack(
+                                                    id.partition(),
+                                                    row.endOffset(),
+                                                    row.baseEpoch())));
+                }
+            }
+            found.stream().min(Comparator.comparingLong(WentBack::endOffset)).ifPresent(all::add);
+        }
+        return all;
     }
 
     private MountPlace place(

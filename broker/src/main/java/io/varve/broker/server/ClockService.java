@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.server;
 
+import io.varve.broker.cluster.ShardSet;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.governed.Priority;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,10 +22,14 @@ final class ClockService implements Service, SteadyClock.Witness {
 
     private final SteadyClock clock;
     private final ObjectStore store;
+    private final LongSupplier reachedMs;
+    private boolean startReviewed;
     private long nextQuestionNs = System.nanoTime();
 
     ClockService(BrokerParts parts) {
         clock = parts.basics().clock;
+        ShardSet shards = parts.storage().shards;
+        reachedMs = () -> shards.metadata().shard().lastFrameTimeMs();
         store = parts.storage().store(Priority.JOURNAL);
     }
 
@@ -33,6 +39,7 @@ final class ClockService implements Service, SteadyClock.Witness {
                 "clock",
                 INTERVAL,
                 () -> {
+                    startReviewed = startReviewed || clock.reviewStart(this, reachedMs.getAsLong());
                     clock.review(this);
                     return true;
                 });

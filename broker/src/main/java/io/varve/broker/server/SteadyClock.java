@@ -22,6 +22,9 @@ final class SteadyClock implements InstantSource {
     /// How long a jump must last where no other machine can confirm it.
     static final Duration UNCONFIRMED = Duration.ofMinutes(1);
 
+    /// Clocks of two machines that differ by less are not told apart.
+    private static final Duration BEHIND = Duration.ofSeconds(30);
+
     /// How long health names a jump after its end.
     static final Duration TOLD = Duration.ofMinutes(15);
 
@@ -105,6 +108,29 @@ final class SteadyClock implements InstantSource {
             anchor = new Anchor(timeMs, nowNs);
         }
         become(new Jump(beganMs, byMs, beganNs, nowNs, taken ? State.TAKEN : State.IGNORED));
+    }
+
+    /// A broker that starts with its clock behind sees no jump. It takes the store's time if the
+    /// cluster's log has already reached a later time than its own, and the store does not
+    /// contradict that. One thread calls it, the same as for [#review].
+    ///
+    /// @return whether the store was asked and has answered
+    boolean reviewStart(Witness store, long reachedMs) {
+        if (reachedMs <= millis() + BEHIND.toMillis()) {
+            return false;
+        }
+        Optional<Instant> time = store.time();
+        time.map(Instant::toEpochMilli)
+                .filter(storeMs ->
+                        storeMs > millis() + BEHIND.toMillis()
+                                && storeMs > reachedMs - BEHIND.toMillis())
+                .ifPresent(storeMs -> {
+                    long nowNs = nanos.getAsLong();
+                    Jump taken = new Jump(millis(), storeMs - millis(), nowNs, nowNs, State.TAKEN);
+                    anchor = new Anchor(storeMs, nowNs);
+                    become(taken);
+                });
+        return time.isPresent();
     }
 
     /// Whether the store's time is nearer to the machine's than to the expected one.

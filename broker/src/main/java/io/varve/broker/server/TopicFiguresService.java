@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -134,6 +135,10 @@ final class TopicFiguresService implements Service {
         return new BrokerTopics(
                 nodeId,
                 visible.size(),
+                (int)
+                        visible.values().stream()
+                                .filter(topic -> Topic.isInternal(topic.name()))
+                                .count(),
                 partitions,
                 totals,
                 samples(whole ? traffic.all().history(nowMs) : history(visible.keySet(), nowMs)),

@@ -18,9 +18,25 @@ final class AdminApi {
     /// @return the answer, also when it is an error
     static JsonNode ask(String address, String method, String path)
             throws IOException, InterruptedException {
+        return ask(address, method, path, HttpRequest.BodyPublishers.noBody());
+    }
+
+    /// @return the answer, also when it is an error
+    static JsonNode post(String address, String path, Object body)
+            throws IOException, InterruptedException {
+        return ask(
+                address,
+                "POST",
+                path,
+                HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)));
+    }
+
+    private static JsonNode ask(
+            String address, String method, String path, HttpRequest.BodyPublisher body)
+            throws IOException, InterruptedException {
         HttpRequest request =
                 HttpRequest.newBuilder(URI.create("http://" + address + "/api/v1/" + path))
-                        .method(method, HttpRequest.BodyPublishers.noBody())
+                        .method(method, body)
                         .build();
         try (HttpClient http = HttpClient.newHttpClient()) {
             return JSON.readTree(http.send(request, HttpResponse.BodyHandlers.ofString()).body());

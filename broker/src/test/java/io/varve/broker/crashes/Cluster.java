@@ -8,6 +8,7 @@ import io.varve.broker.server.ThreeRunningBrokers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
 /// Three brokers in this process whose archives work at a high pace. Each partition has two
@@ -50,6 +52,7 @@ final class Cluster implements AutoCloseable {
     private final Duration window;
     private final List<Integer> raftPorts = ThreeRunningBrokers.freePorts();
     private final Map<Integer, RunningBroker> running = new ConcurrentHashMap<>();
+    private final Map<Integer, AtomicLong> clockErrorsMs = new ConcurrentHashMap<>();
     private final List<RunningBroker> ever = new CopyOnWriteArrayList<>();
 
     Cluster(Path folder, RecordingBucket bucket, Optional<Path> keyFile) throws IOException {
@@ -92,7 +95,11 @@ final class Cluster implements AutoCloseable {
                         .collect(Collectors.joining(",")));
         keyFile.ifPresent(
                 file -> settings.put("object-store.encryption-key-file", file.toString()));
-        RunningBroker broker = RunningBroker.start(folder, settings, bucket);
+        AtomicLong errorMs = new AtomicLong();
+        RunningBroker broker =
+                RunningBroker.start(
+                        folder, settings, bucket, () -> Instant.now().plusMillis(errorMs.get()));
+        clockErrorsMs.put(id, errorMs);
         running.put(id, broker);
         ever.add(broker);
         return broker;
@@ -100,6 +107,11 @@ final class Cluster implements AutoCloseable {
 
     private String raftAddress(int id) {
         return "127.0.0.1:" + raftPorts.get(id - 1);
+    }
+
+    /// By how much the clock of a broker's machine is wrong. It is right when the broker starts.
+    AtomicLong clockErrorMs(int id) {
+        return requireNonNull(clockErrorsMs.get(id));
     }
 
     void stop(int id) {

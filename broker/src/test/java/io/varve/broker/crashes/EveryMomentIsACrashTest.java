@@ -98,7 +98,7 @@ class EveryMomentIsACrashTest {
 
     private void run(long seed, Path folder) throws Exception {
         RandomGenerator random = new SplittableRandom(seed).split();
-        Script script = new Script(seed, folder);
+        Script script = new Script(seed, folder, false);
         Examination examination =
                 new Examination(Path.of("target", "crashes", Long.toString(seed)));
 
@@ -126,15 +126,17 @@ class EveryMomentIsACrashTest {
     }
 
     /// The second life begins at an earlier moment of the first. What it leaves out is examined
-    /// too, in the bucket as the second life goes on with it.
+    /// too, in the bucket as the second life goes on with it. In both, records are put back and
+    /// left out, and clocks jump.
     private void runWithRewind(long seed, Path folder) throws Exception {
         RandomGenerator random = new SplittableRandom(seed).split();
-        Script script = new Script(seed, folder);
+        Script script = new Script(seed, folder, true);
         Examination examination =
                 new Examination(Path.of("target", "crashes", Long.toString(seed)));
         int moments = Integer.getInteger("crashes.moments", 1_000);
 
         Life first = script.firstLife(LONG_WINDOW);
+        examine(first, PREFIXES / 2, 0, examination, random);
         Crash back =
                 new PastMoments(first, 1, first, LONG_WINDOW).beforeTheEnd(Duration.ofSeconds(4));
         Optional<Restored> begun = examination.examine(back);
@@ -161,7 +163,7 @@ class EveryMomentIsACrashTest {
                         .run(Files.createTempDirectory(temporary, "rehearsal"));
             }
         }
-        examine(second, PREFIXES / 6, 0, examination, random);
+        examine(second, PREFIXES / 2, 0, examination, random);
     }
 
     private static void examine(

@@ -88,6 +88,20 @@ final class Operator implements AutoCloseable {
         }
     }
 
+    /// Waits until records were put back so many times, and left out as often.
+    void awaitUndos(int count) {
+        ToldTopic topic = clients.told().topic(Topics.UNDONE);
+        until(
+                "records were put back and left out",
+                () ->
+                        topic.trims.stream().filter(trim -> trim.undo().isAcknowledged()).count()
+                                        >= count
+                                && topic.stretches.stream()
+                                                .filter(each -> each.leftOut().isAcknowledged())
+                                                .count()
+                                        >= count);
+    }
+
     private long commits(String group) {
         return clients.told().steps.values().stream()
                 .flatMap(List::stream)

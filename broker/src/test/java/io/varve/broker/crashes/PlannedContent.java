@@ -104,6 +104,7 @@ final class PlannedContent {
                         name + " at offset " + batch.baseOffset());
             }
         }
+        visible.keySet().removeIf(plan.hidden()::contains);
         if (open.values().stream().anyMatch(records -> !records.isEmpty())) {
             verdicts.wrong("a transaction stays open", name + ", producers " + open.keySet());
         }

@@ -18,6 +18,7 @@ final class RecordChecks {
                 checkServed(restored, topic, partition, verdicts);
                 checkTrims(restored, topic, partition, verdicts);
             }
+            checkStretches(restored, topic, verdicts);
         }
         for (Sent sent : restored.told.records.values()) {
             if (sent.call.isAcknowledged()) {
@@ -55,6 +56,8 @@ final class RecordChecks {
         for (ToldTopic.Trim trim : topic.trims) {
             if (trim.partition() == partition.number()
                     && restored.promises(trim.call())
+                    && topic.trims.stream()
+                            .noneMatch(other -> mayUndo(restored.crash, other.undo(), trim))
                     && partition.startOffset() < trim.startOffset()) {
                 verdicts.wrong(
                         "records are back that were deleted before restoredUntil",
@@ -63,11 +66,31 @@ final class RecordChecks {
         }
     }
 
+    /// A put-back that has no answer may have worked at any time.
+    private static boolean mayUndo(Crash crash, Call putBack, ToldTopic.Trim trim) {
+        return crash.mayKnow(putBack)
+                && putBack.acknowledged.time().isAfter(trim.call().asked.time());
+    }
+
+    private static void checkStretches(Restored restored, ToldTopic topic, Verdicts verdicts) {
+        for (ToldTopic.Stretch stretch : topic.stretches) {
+            if (restored.promises(stretch.leftOut())
+                    && !restored.crash.mayKnow(stretch.takenBack())) {
+                stretch.records().stream()
+                        .filter(restored::serves)
+                        .forEach(sent ->
+                                verdicts.wrong(
+                                        "a record is back that was left out before restoredUntil",
+                                        sent));
+            }
+        }
+    }
+
     private static void checkAcknowledged(Restored restored, Sent sent, Verdicts verdicts) {
         Optional<Served.Partition> partition = restored.partition(sent.topic, sent.partition);
         if (partition.isPresent()
                 && sent.offset < partition.get().startOffset()
-                && !mayBeDeleted(restored.crash, sent)) {
+                && !mayBeDeleted(restored, sent)) {
             verdicts.wrong("the log starts behind a record that nothing deleted", sent);
         }
         if (sent.transactional || restored.accountsFor(sent)) {
@@ -80,13 +103,15 @@ final class RecordChecks {
         }
     }
 
-    private static boolean mayBeDeleted(Crash crash, Sent sent) {
+    private static boolean mayBeDeleted(Restored restored, Sent sent) {
+        Crash crash = restored.crash;
         Instant written = Instant.ofEpochMilli(sent.content.timestampMs());
         return sent.topic.retention().map(written::plus).filter(crash.time()::isAfter).isPresent()
                 || sent.topic.trims.stream()
                         .anyMatch(trim ->
                                 trim.partition() == sent.partition
                                         && trim.startOffset() > sent.offset
-                                        && crash.mayKnow(trim.call()));
+                                        && crash.mayKnow(trim.call())
+                                        && !restored.promises(trim.undo()));
     }
 }

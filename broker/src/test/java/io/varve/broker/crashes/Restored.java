@@ -60,10 +60,15 @@ final class Restored {
         return offsetsById.containsKey(sent.content.id());
     }
 
-    /// Whether the record is served, or gone for a good reason: its topic was deleted, it lies in
-    /// front of the log start, or compaction kept a newer record of its key.
+    /// Whether the record is served, or gone for a good reason: its topic was deleted, it is left
+    /// out, it lies in front of the log start, or compaction kept a newer record of its key.
     boolean accountsFor(Sent sent) {
-        if (serves(sent)) {
+        if (serves(sent)
+                || sent.topic.stretches.stream()
+                        .anyMatch(stretch ->
+                                stretch.records().contains(sent)
+                                        && crash.mayKnow(stretch.leftOut())
+                                        && !promises(stretch.takenBack()))) {
             return true;
         }
         if (topic(sent.topic).isEmpty()) {

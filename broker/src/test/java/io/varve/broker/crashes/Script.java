@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -41,13 +42,16 @@ final class Script {
     private final Path folder;
     private final boolean encrypted;
     private final boolean switched;
+    private final boolean undoes;
     private final SplittableRandom random;
 
     private interface Part {
         void play(Operator operator) throws Exception;
     }
 
-    Script(long seed, Path folder) {
+    /// @param undoes whether records are put back and left out, and the clocks jump
+    Script(long seed, Path folder, boolean undoes) {
+        this.undoes = undoes;
         this.folder = folder;
         encrypted = seed % 2 != 0;
         switched = Math.floorMod(seed, 4) == 2;
@@ -189,9 +193,27 @@ final class Script {
             try (Operator operator = new Operator(cluster, clients, random.split())) {
                 if (generation == 1) {
                     Topics.all().forEach(operator::create);
+                    if (undoes) {
+                        operator.create(new ToldTopic(Topics.UNDONE, 2, Map.of()));
+                    }
                 }
-                try (Workload _ = new Workload(clients, random)) {
+                try (Workload _ =
+                        new Workload(
+                                clients,
+                                random,
+                                undoes
+                                        ? List.of(
+                                                new Undoer(clients, cluster),
+                                                new ClockJumper(cluster))
+                                        : List.of())) {
+                    if (undoes) {
+                        operator.awaitUndos(1);
+                        operator.move(new TopicPartition(Topics.UNDONE, 0));
+                    }
                     part.play(operator);
+                    if (undoes) {
+                        operator.awaitUndos(2);
+                    }
                     assertThat(cluster.ends()).isEmpty();
                     return new Life(bucket.end(), first, told, key(generation));
                 }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -22,11 +23,22 @@ final class ToldTopic {
     final Call deletion = new Call();
     final Queue<Trim> trims = new ConcurrentLinkedQueue<>();
 
+    final Queue<Stretch> stretches = new ConcurrentLinkedQueue<>();
+
     /// Null until the creation is acknowledged.
     volatile @Nullable Uuid id;
 
     /// A DeleteRecords request.
-    record Trim(int partition, long startOffset, Call call) {}
+    ///
+    /// @param undo a put-back that covers it
+    record Trim(int partition, long startOffset, Call call, Call undo) {
+        Trim(int partition, long startOffset, Call call) {
+            this(partition, startOffset, call, new Call());
+        }
+    }
+
+    /// Records that are left out, and no others.
+    record Stretch(Set<Sent> records, Call leftOut, Call takenBack) {}
 
     ToldTopic(String name, int partitions, Map<String, String> configs) {
         this.name = name;

@@ -31,6 +31,9 @@ final class Topics {
     /// Its records are a month old. Only the brokers' settings keep them.
     static final String OLD = "old";
 
+    /// Only in the lives that have an [Undoer].
+    static final String UNDONE = "undone";
+
     static final Set<String> WITH_TRANSACTIONS = Set.of(DEBITS, CREDITS, BALANCES, RECEIPTS);
 
     private Topics() {}

@@ -27,15 +27,18 @@ final class Workload implements AutoCloseable {
         void run(RandomGenerator random) throws ExecutionException, InterruptedException;
     }
 
-    Workload(Clients clients, SplittableRandom random) {
-        for (Client client :
-                List.of(
-                        new PlainWriter(clients),
-                        Processor.booker(clients),
-                        Processor.notifier(clients),
-                        Processor.copier(clients),
-                        new PassingTopics(clients),
-                        new InputTrimmer(clients))) {
+    Workload(Clients clients, SplittableRandom random, List<Client> more) {
+        List<Client> all =
+                new ArrayList<>(
+                        List.of(
+                                new PlainWriter(clients),
+                                Processor.booker(clients),
+                                Processor.notifier(clients),
+                                Processor.copier(clients),
+                                new PassingTopics(clients),
+                                new InputTrimmer(clients)));
+        all.addAll(more);
+        for (Client client : all) {
             RandomGenerator own = random.split();
             running.add(threads.submit(() -> repeat(client, own)));
         }

@@ -12,7 +12,7 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
-/// The one kind of slice that `golden/v1/shard-log.log` is older than.
+/// The kinds of slices that `golden/v1/shard-log.log` is older than.
 class OpenRestoredGoldenTest {
     private static final FrameTable TABLE =
             new FrameTable(
@@ -59,5 +59,34 @@ class OpenRestoredGoldenTest {
         assertThat(HexFormat.of().formatHex(bytes)).isEqualTo(BYTES);
         assertThat(FrameTableCodec.decode(ByteBuffer.wrap(HexFormat.of().parseHex(BYTES))))
                 .isEqualTo(TABLE);
+    }
+
+    @Test
+    void soIsTheSliceThatPutsRecordsBack() {
+        FrameTable table =
+                new FrameTable(
+                        3,
+                        5,
+                        List.of(
+                                new CommandSlice(
+                                        new ShardCommand.PutBack(
+                                                new PartitionId(new Uuid(1, 2), 3),
+                                                20,
+                                                4,
+                                                new ManifestRef(1, 2),
+                                                List.of(new EpochStart(6, 11))))));
+        ByteBuffer bytes =
+                ByteBuffer.wrap(
+                        HexFormat.of()
+                                .parseHex(
+                                        "010000000000000003000000000000000500000001" // as above
+                                                + "090000000000000001000000000000000200000003" // partition
+                                                + "0000000000000014" // from
+                                                + "0000000000000004" // log start
+                                                + "000000010000000000000002" // manifest
+                                                + "0000000100000006000000000000000b")); // epochs
+
+        assertThat(FrameTableCodec.encode(table)).isEqualTo(bytes);
+        assertThat(FrameTableCodec.decode(bytes)).isEqualTo(table);
     }
 }

@@ -84,7 +84,8 @@ class ArchiveAckSupportTest extends ControllerWorld {
                                 List.of(new Uuid(1, 1)),
                                 ""),
                         List.of(new MountPlace(64, new ShardId(1, 1, 0), false)),
-                        Map.of());
+                        Map.of(),
+                        List.of());
         join(controller.registerBroker(older(second)));
         assertThat(join(controller.mounts().create("t", mount)).message())
                 .contains("know no mounts", "brokers=[2]");

@@ -3,6 +3,7 @@ package io.varve.broker.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.broker.api.Loggers;
 import io.varve.broker.cluster.BrokerExit;
 import io.varve.broker.config.BrokerConfig;
 import io.varve.broker.config.ConfigSources;
@@ -13,6 +14,7 @@ import io.varve.objectstore.ObjectStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -96,6 +98,24 @@ public final class RunningBroker implements AutoCloseable {
         Files.createDirectories(directory.resolve("bucket"));
         return start(
                 directory, settings, new Surroundings(_ -> bucket, Surroundings.real().disks()));
+    }
+
+    /// @param clock takes the place of the machine's
+    public static RunningBroker start(
+            Path directory, Map<String, String> settings, ObjectStore bucket, InstantSource clock)
+            throws Exception {
+        Files.createDirectories(directory.resolve("bucket"));
+        return start(
+                directory,
+                settings,
+                new Surroundings(
+                        _ -> bucket,
+                        Surroundings.real().disks(),
+                        Loggers.none(),
+                        Optional.empty(),
+                        Surroundings.NO_CONSOLE,
+                        false,
+                        clock));
     }
 
     static RunningBroker start(

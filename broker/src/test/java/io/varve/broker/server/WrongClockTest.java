@@ -4,18 +4,15 @@ package io.varve.broker.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.broker.api.Loggers;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.memory.MemoryObjectStore;
 import io.varve.recovery.restore.RecoveryPlanner;
 import io.varve.recovery.snapshot.Moment;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -35,7 +32,7 @@ final class WrongClockTest {
     private final ObjectStore bucket = new MemoryObjectStore(InstantSource.system());
 
     @ParameterizedTest
-    @CsvSource({"1, false", "-1, false", "1, true"})
+    @CsvSource({"1, false", "-1, false", "1, true", "-1, true"})
     void aWrongTimeDoesNotStick(int sign, boolean fromTheStart) throws Exception {
         if (fromTheStart) {
             try (RunningBroker founder = RunningBroker.start(directory, Map.of(), bucket)) {
@@ -43,17 +40,12 @@ final class WrongClockTest {
             }
             errorMs.set(sign * ERROR_MS);
         }
-        Files.createDirectories(directory.resolve("bucket"));
-        Surroundings surroundings =
-                new Surroundings(
-                        _ -> bucket,
-                        Surroundings.real().disks(),
-                        Loggers.none(),
-                        Optional.empty(),
-                        Surroundings.NO_CONSOLE,
-                        false,
-                        () -> Instant.now().plusMillis(errorMs.get()));
-        try (RunningBroker running = RunningBroker.start(directory, Map.of(), surroundings);
+        try (RunningBroker running =
+                        RunningBroker.start(
+                                directory,
+                                Map.of(),
+                                bucket,
+                                () -> Instant.now().plusMillis(errorMs.get()));
                 var producer =
                         new KafkaProducer<>(
                                 running.client(), new StringSerializer(), new StringSerializer())) {

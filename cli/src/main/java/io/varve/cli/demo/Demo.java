@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutionException;
@@ -58,6 +59,7 @@ final class Demo implements AutoCloseable {
     private final List<Writer> writers = new ArrayList<>();
     private @Nullable Writer steady;
     private @Nullable Pipeline pipeline;
+    private @Nullable GroupMember member;
     private Optional<Promises> promises = Optional.empty();
     private long booked;
     private long killedAtMs;
@@ -125,6 +127,39 @@ final class Demo implements AutoCloseable {
         CODECS.forEach(codec -> writers.add(writer(codec, ORDERS, EVENTS)));
         writers.add(writer("none", Pipeline.REQUESTS));
         writers.forEach(writer -> writer.start(RECORDS_PER_SECOND));
+    }
+
+    /// These clients run through the mistake and its undo.
+    String startClients(Duration limit) throws CommandFailure {
+        CODECS.forEach(codec -> writers.add(writer(codec, ORDERS)));
+        writers.forEach(writer -> writer.start(RECORDS_PER_SECOND));
+        member =
+                new GroupMember(
+                        cluster.clients(), GROUPS + "running", "consumer", List.of(ORDERS), truth);
+        return writers.size()
+                + " producers write, and a consumer has read "
+                + readOn(limit)
+                + " records";
+    }
+
+    String stopClients(Duration limit) throws CommandFailure, InterruptedException {
+        long read = readOn(limit);
+        var _ = stopWriters();
+        closeMember();
+        return "no producer has failed, and the consumer has read " + read + " more";
+    }
+
+    private long readOn(Duration limit) throws CommandFailure {
+        long read = Objects.requireNonNull(member).read(1, limit);
+        if (read == 0) {
+            throw new CommandFailure("the running consumer read nothing: topic=" + ORDERS);
+        }
+        return read;
+    }
+
+    private void closeMember() {
+        Optional.ofNullable(member).ifPresent(GroupMember::close);
+        member = null;
     }
 
     String startPipeline() {
@@ -423,6 +458,7 @@ final class Demo implements AutoCloseable {
 
     @Override
     public void close() {
+        closeMember();
         closePipeline();
         closeWriters();
         Writer writer = steady;

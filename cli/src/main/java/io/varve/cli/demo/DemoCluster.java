@@ -185,8 +185,8 @@ final class DemoCluster implements AutoCloseable {
                 folder.resolve("recover.log"));
     }
 
-    /// Takes a topic back to an earlier time while the brokers run, by `varve recover run`.
-    void takeBack(String topic, Instant time)
+    /// Puts back what a topic has lost since a time, by `varve recover run`.
+    void putBack(String topic, Instant time)
             throws CommandFailure, IOException, InterruptedException {
         List<String> what =
                 new ArrayList<>(
@@ -196,7 +196,7 @@ final class DemoCluster implements AutoCloseable {
                                 "--at",
                                 time.toString(),
                                 "--in-place",
-                                "--with-groups",
+                                "--keep-later",
                                 "--bootstrap",
                                 kafka()));
         safeguards()

@@ -143,13 +143,10 @@ final class DemoScript {
 
     private boolean mistake() {
         Mistake mistake = demo.mistake();
-        return step(
-                        "make a mistake",
-                        () -> {
-                            var _ = demo.flush();
-                            return mistake.make();
-                        })
+        return step("start producers and a consumer", () -> demo.startClients(GROUP_LIMIT))
+                && step("make a mistake", mistake::make)
                 && step("undo it", mistake::undo)
+                && step("the same clients go on", () -> demo.stopClients(GROUP_LIMIT))
                 && step("compare after the mistake", demo::compareAtEnd);
     }
 

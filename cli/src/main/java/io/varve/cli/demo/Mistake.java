@@ -4,26 +4,24 @@ package io.varve.cli.demo;
 import io.varve.admin.CommandFailure;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
 
-/// Somebody cuts off all records of a topic and deletes a group that read them. A restore to the
-/// moment before undoes both. Owner: one thread.
+/// Somebody cuts off all records of a topic while its producers and a consumer run. The undo puts
+/// them back in front of what was written since. Owner: one thread.
 final class Mistake {
-    private static final String GROUP = Demo.GROUPS + "classic";
-
     private final DemoCluster cluster;
     private final List<TopicPartition> partitions;
     private Instant before = Instant.EPOCH;
-    private Map<TopicPartition, Long> offsets = Map.of();
+    private long cutOff;
 
-    /// @param partitions all of one topic
+    /// @param partitions all of one topic, which has its records from offset 0
     Mistake(DemoCluster cluster, List<TopicPartition> partitions) {
         this.cluster = cluster;
         this.partitions = List.copyOf(partitions);
@@ -33,10 +31,8 @@ final class Mistake {
         return partitions.getFirst().topic();
     }
 
-    /// The bucket must have a tick with everything that was written.
     String make() throws ExecutionException, InterruptedException {
         try (Admin admin = Admin.create(cluster.admin().properties())) {
-            offsets = offsets(admin);
             before = Instant.now();
             admin.deleteRecords(
                             partitions.stream()
@@ -46,43 +42,53 @@ final class Mistake {
                                                     _ -> RecordsToDelete.beforeOffset(-1))))
                     .all()
                     .get();
-            admin.deleteConsumerGroups(List.of(GROUP)).all().get();
+            cutOff = sum(admin, OffsetSpec.earliest());
+            return cutOff
+                    + " records of "
+                    + topic()
+                    + " are cut off, "
+                    + (sum(admin, OffsetSpec.latest()) - cutOff)
+                    + " are left";
         }
-        return "all records of " + topic() + " are cut off, and group " + GROUP + " is deleted";
     }
 
     String undo() throws CommandFailure, ExecutionException, IOException, InterruptedException {
-        cluster.takeBack(topic(), before);
+        cluster.putBack(topic(), before);
         try (Admin admin = Admin.create(cluster.admin().properties())) {
-            Map<TopicPartition, Long> back = offsets(admin);
-            if (back.isEmpty() || !back.equals(offsets)) {
+            long missing = sum(admin, OffsetSpec.earliest());
+            long later = sum(admin, OffsetSpec.latest()) - cutOff;
+            if (missing > 0 || later == 0) {
                 throw new CommandFailure(
-                        "group offsets differ: group="
-                                + GROUP
-                                + ", restored="
-                                + back
-                                + ", before="
-                                + offsets);
+                        "the topic lacks records: topic="
+                                + topic()
+                                + ", stillCutOff="
+                                + missing
+                                + ", writtenSince="
+                                + later);
             }
+            return "varve recover run --topic "
+                    + topic()
+                    + " --at "
+                    + before
+                    + " --in-place --keep-later: "
+                    + cutOff
+                    + " records are back, in front of "
+                    + later
+                    + " that were written since";
         }
-        return "varve recover run --topic "
-                + topic()
-                + " --at "
-                + before
-                + " --in-place --with-groups";
     }
 
-    private Map<TopicPartition, Long> offsets(Admin admin)
+    private long sum(Admin admin, OffsetSpec which)
             throws ExecutionException, InterruptedException {
-        Map<TopicPartition, Long> committed = new HashMap<>();
-        admin.listConsumerGroupOffsets(GROUP)
-                .partitionsToOffsetAndMetadata()
+        return admin
+                .listOffsets(
+                        partitions.stream()
+                                .collect(Collectors.toMap(partition -> partition, _ -> which)))
+                .all()
                 .get()
-                .forEach((partition, offset) -> {
-                    if (partitions.contains(partition)) {
-                        committed.put(partition, offset.offset());
-                    }
-                });
-        return committed;
+                .values()
+                .stream()
+                .mapToLong(ListOffsetsResult.ListOffsetsResultInfo::offset)
+                .sum();
     }
 }

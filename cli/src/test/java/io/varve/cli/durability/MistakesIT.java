@@ -91,6 +91,12 @@ class MistakesIT {
     @Test
     void aBadReleaseADeletedGroupAndADeletedTopicAreUndoneWhileTheClusterRuns() throws Exception {
         mend("a bad release", this::writeGarbage);
+        mend(
+                "garbage was written",
+                () -> {
+                    write(ORDERS, "garbage");
+                    Cluster.flush(broker);
+                });
         mend("a group was reset", () -> commit(0));
         mend("a group was reset", () -> admin.deleteConsumerGroups(List.of(GROUP)).all().get());
         mend("a topic was deleted", () -> admin.deleteTopics(List.of(ORDERS.topic())).all().get());
@@ -120,6 +126,7 @@ class MistakesIT {
                             .get();
                     awaitArchived("retention has taken everything", () -> read(ORDERS).isEmpty());
                 });
+        var _ = run("topic alter orders --config retention.ms=604800000");
         mend(
                 "a bad release",
                 () -> {
@@ -212,7 +219,8 @@ class MistakesIT {
             words.add(
                     switch (word) {
                         case "URL" -> broker.bucketUrl();
-                        case "TIME" -> before.toString();
+                        case "TIME" ->
+                                words.getLast().equals("--until") ? "now" : before.toString();
                         default -> word;
                     });
         }

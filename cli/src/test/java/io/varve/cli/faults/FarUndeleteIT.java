@@ -39,8 +39,11 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -55,8 +58,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Goal: the time of an undelete over a bucket 30 ms away, which it prints. `-Dfar.long=true` for 1
-/// TB in 1,000 partitions, `-Dfar.journals` for the records that no segment has yet.
+/// Goal: the times of an undelete and of `--keep-later` over a bucket 30 ms away, which it prints.
+/// `-Dfar.long=true` for 1 TB in 1,000 partitions, `-Dfar.journals` for the records that no segment
+/// has yet.
 ///
 /// Method: one real segment stands for all, as hard links; only the last partition's first segment
 /// can be read. The cluster opens the topic with manifests that name them, and a producer adds the
@@ -85,21 +89,8 @@ class FarUndeleteIT {
                     .with("archive.interval.ms", "100")
                     .start();
             long bytes = openLargeTopic(bucket, broker);
-            Map<String, LongAdder> requests = new ConcurrentSkipListMap<>();
             LongAdder forRecords = new LongAdder();
-            bucket.answers()
-                    .follow(request -> {
-                        requests.computeIfAbsent(
-                                        request.replaceFirst(
-                                                "(\\w+) [^?]*/(journal|segments|manifest|pages)/.*|(\\w+) .*",
-                                                "$1$3 $2"),
-                                        _ -> new LongAdder())
-                                .increment();
-                        if (request.matches("[^?]*/topics/" + TOPIC + "/[^?]*/segments/.*")) {
-                            forRecords.increment();
-                        }
-                        return Fault.PASS;
-                    });
+            Map<String, LongAdder> requests = count(bucket, forRecords);
             writeJournalsAndDelete(broker);
             bucket.answerAfter(Duration.ofMillis(30));
             requests.clear();
@@ -133,6 +124,116 @@ class FarUndeleteIT {
                     read,
                     asked);
         }
+    }
+
+    @Test
+    void theRecordsOfALargeTopicComeBackWhileItsProducerWrites() throws Exception {
+        Optional<Path> minio = MinioCommand.find();
+        assumeTrue(minio.isPresent(), "no MinIO here: bin/test-servers minio install builds one");
+        try (MinioBucket bucket = MinioBucket.start(minio.orElseThrow(), folder);
+                BrokerNode broker = BrokerNode.in(folder)) {
+            bucket.environment().forEach(broker::withEnvironment);
+            broker.with("archive.bucket", bucket.urlWithoutLink())
+                    .with("log.file.bytes", "16777216")
+                    .start();
+            long bytes = openLargeTopic(bucket, broker);
+            BrokerHttp http = new BrokerHttp(broker.http());
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker.kafka()));
+                    TimedProducer producer = new TimedProducer(broker.kafka(), TOPIC, PARTITIONS)) {
+                producer.awaitAnswers(Math.max(500, 2 * PARTITIONS));
+                http.post("/api/v1/archive/flush?segments=false");
+                long before = System.currentTimeMillis();
+                admin.deleteRecords(
+                                IntStream.range(0, PARTITIONS)
+                                        .boxed()
+                                        .collect(
+                                                Collectors.toMap(
+                                                        number -> new TopicPartition(TOPIC, number),
+                                                        _ -> RecordsToDelete.beforeOffset(-1))))
+                        .all()
+                        .get();
+                http.post("/api/v1/archive/flush?segments=true");
+                bucket.answerAfter(Duration.ofMillis(30));
+                var _ = producer.takeP99Ms();
+                producer.awaitAnswers(Math.max(500, 2 * PARTITIONS));
+                double quietMs = producer.takeP99Ms();
+                Map<String, LongAdder> requests = count(bucket, new LongAdder());
+
+                long beganNs = System.nanoTime();
+                Ended ended =
+                        Program.run(
+                                folder,
+                                bucket.environment(),
+                                Duration.ofMinutes(5),
+                                "recover",
+                                "run",
+                                "--topic",
+                                TOPIC,
+                                "--at",
+                                String.valueOf(before),
+                                "--in-place",
+                                "--keep-later",
+                                "--yes",
+                                "--bucket",
+                                bucket.urlWithoutLink(),
+                                "--bootstrap",
+                                broker.kafka());
+                double seconds = (System.nanoTime() - beganNs) / 1e9;
+                double besideMs = producer.takeP99Ms();
+                String asked = requests.toString();
+
+                assertThat(ended.exitCode()).as("%s", ended.said()).isZero();
+                assertThat(
+                                admin.listOffsets(
+                                                IntStream.range(0, PARTITIONS)
+                                                        .boxed()
+                                                        .collect(
+                                                                Collectors.toMap(
+                                                                        number ->
+                                                                                new TopicPartition(
+                                                                                        TOPIC,
+                                                                                        number),
+                                                                        _ ->
+                                                                                OffsetSpec
+                                                                                        .earliest())))
+                                        .all()
+                                        .get()
+                                        .values())
+                        .allMatch(start -> start.offset() == 0);
+                assertThat(valueBytesAt(broker, PARTITIONS - 1, 0)).isEqualTo(1_000_000);
+                assertThat(valueBytesAt(broker, 0, SEGMENTS * RECORDS))
+                        .isEqualTo(TimedProducer.VALUE_BYTES);
+                System.out.printf(
+                        Locale.ROOT,
+                        "keep-later over a far bucket: gigabytes=%.1f, partitions=%d, took=%.1f s, p99 before=%.0f ms, beside it=%.0f ms, requests=%s%n",
+                        bytes / 1e9,
+                        PARTITIONS,
+                        seconds,
+                        quietMs,
+                        besideMs,
+                        asked);
+            }
+        }
+    }
+
+    /// The requests from now on, by method and kind of object.
+    private static Map<String, LongAdder> count(MinioBucket bucket, LongAdder forRecords) {
+        Map<String, LongAdder> requests = new ConcurrentSkipListMap<>();
+        bucket.answers()
+                .follow(request -> {
+                    requests.computeIfAbsent(
+                                    request.replaceFirst(
+                                            "(\\w+) [^?]*/(journal|segments|manifest|pages)/.*|(\\w+) .*",
+                                            "$1$3 $2"),
+                                    _ -> new LongAdder())
+                            .increment();
+                    if (request.matches("[^?]*/topics/" + TOPIC + "/[^?]*/segments/.*")) {
+                        forRecords.increment();
+                    }
+                    return Fault.PASS;
+                });
+
+        return requests;
     }
 
     /// @return its bytes

@@ -4,6 +4,10 @@ package io.varve.console.bucket;
 import io.varve.admin.CommandFailure;
 import io.varve.admin.archive.ArchiveLag;
 import io.varve.admin.bucket.BucketSight;
+import io.varve.admin.cluster.Attempt;
+import io.varve.admin.cluster.Survey;
+import io.varve.admin.inside.InnerCluster;
+import io.varve.admin.topics.TopicFigures;
 import io.varve.broker.http.HttpUser;
 import io.varve.broker.http.Route;
 import io.varve.console.site.Job;
@@ -15,6 +19,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +36,7 @@ public record OverviewPages(Site site, Usage usage, Checks checks) {
 
     /// @param verdicts the worst first
     /// @param lag null without a broker
+    /// @param records by topic, as the page of topics has them; empty without a broker
     /// @param audit null when there is none, or it is not read yet
     /// @param reading whether a figure is about to change
     /// @param jobs the visitor's that run, and a flush that has just ended
@@ -38,6 +45,7 @@ public record OverviewPages(Site site, Usage usage, Checks checks) {
             List<Verdict> verdicts,
             @Nullable ArchiveLag lag,
             Usage.View usage,
+            Map<String, TopicFigures.Figures> records,
             Paging paging,
             String search,
             @Nullable AuditSummary audit,
@@ -121,11 +129,25 @@ public record OverviewPages(Site site, Usage usage, Checks checks) {
                 Verdict.worstFirst(verdicts),
                 lag,
                 size,
+                header.hasBroker() ? records(visit) : Map.of(),
                 Paging.of(visit, size.topicCount()),
                 visit.parameter("search").orElse(""),
                 audit,
                 stored.reading() || size.listedSoFar() != null,
                 jobs);
+    }
+
+    private static Map<String, TopicFigures.Figures> records(Visit visit)
+            throws CommandFailure, InterruptedException {
+        InnerCluster cluster = visit.cluster();
+        return Attempt.begin(Survey.PAGE_LIMIT, () -> TopicFigures.all(cluster))
+                .find()
+                .map(TopicFigures::topics)
+                .orElse(List.of())
+                .stream()
+                .collect(
+                        Collectors.toMap(
+                                TopicFigures.TopicRow::topic, TopicFigures.TopicRow::figures));
     }
 
     private long normalLagMs() {

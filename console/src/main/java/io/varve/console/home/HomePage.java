@@ -61,7 +61,9 @@ public record HomePage(
     }
 
     public String topics() {
-        return figures == null ? Show.NONE : Show.count(figures.topicCount());
+        return figures == null
+                ? Show.NONE
+                : Show.count(figures.topicCount() - figures.internalTopics());
     }
 
     /// Bytes that clients write to one broker.

@@ -11,12 +11,14 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.broker.http.ArchiveRoutes;
+import io.varve.console.site.Show;
 import io.varve.console.testing.Caller;
 import io.varve.console.testing.ConsoleBroker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AutoClose;
@@ -63,6 +65,35 @@ class BucketPagesTest {
                                 .at("/cost/topics")
                                 .findValuesAsText("topic"))
                 .containsExactly("salaries");
+    }
+
+    @Test
+    void allPagesGiveTheSameFiguresForATopicThatOnlyJournalsHave() throws Exception {
+        broker.createTopic("young", 1);
+        broker.produce(List.of(new ProducerRecord<>("young", "x".repeat(300_000))));
+        broker.admin().listConsumerGroupOffsets("makes-an-internal-topic").all().get();
+        admin.post("/api/v1/archive/flush?segments=false", "");
+        admin.post(API + "/usage", "");
+
+        await().untilAsserted(() -> {
+            long bytes =
+                    admin.json("/api/v1/topics?search=young")
+                            .at("/topics/0/figures/bucketBytes")
+                            .asLong();
+            assertThat(bytes).isGreaterThan(300_000);
+            assertThat(admin.get("/bucket?search=young").body()).contains(Show.bytes(bytes));
+        });
+        assertThat(admin.get("/").body())
+                .containsPattern(
+                        "Topics</dt>\\s*<dd>\\s*"
+                                + admin.json("/api/v1/topics").get("total")
+                                + "\\s*<");
+    }
+
+    @Test
+    void fieldsThatTakeATimeSayThatItIsUtc() throws Exception {
+        assertThat(admin.get("/recovery").body()).contains("14:02 (UTC)");
+        assertThat(admin.get("/topics/orders/trim").body()).contains("14:02 (UTC)");
     }
 
     @Test

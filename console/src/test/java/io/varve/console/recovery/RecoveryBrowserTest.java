@@ -66,7 +66,10 @@ class RecoveryBrowserTest {
         browser.click("Go back in time")
                 .sees("Records deleted")
                 .check("recovery-timeline")
-                .click(GO_BACK)
+                .click("Undo this")
+                .sees("2700 offsets in 3 partitions come back")
+                .check("recovery-records")
+                .click("go back with everything")
                 .sees("2,700 offsets come back. Nothing is left out.")
                 .check("recovery-plan")
                 .type("Name to confirm", "orders")
@@ -75,6 +78,22 @@ class RecoveryBrowserTest {
                 .check("recovery-result");
 
         assertThat(orders.read("orders")).hasSize(3_000).isEqualTo(before);
+    }
+
+    @Test
+    @Tag("long")
+    void aTrimIsUndoneAndWhatWasWrittenSinceStays() throws Exception {
+        orders.create("kept", 30);
+        orders.trim("kept", 5);
+        orders.write("kept", 6);
+
+        browser.open("/recovery?topic=kept")
+                .sees("Records deleted")
+                .click("Undo this")
+                .click("Bring the records back")
+                .sees("Back again: 15 offsets.");
+
+        assertThat(orders.read("kept")).hasSize(36);
     }
 
     @Test

@@ -94,7 +94,9 @@ public record MountRow(Bucket bucket, String topic, List<Uuid> topicIds, String 
     public static List<ApiMessageAndVersion> forgotten(ConfigurationsImage configs, Uuid id) {
         return isMounted(configs, id)
                 ? Stream.concat(
-                                MountPlace.forgotten(configs, id),
+                                Stream.concat(
+                                        MountPlace.forgotten(configs, id),
+                                        MountRewind.forgotten(configs, id)),
                                 Stream.of(ROWS.record(id.toString(), null)))
                         .toList()
                 : List.of();

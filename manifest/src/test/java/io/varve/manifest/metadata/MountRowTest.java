@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.image.ConfigurationsImage;
 import org.junit.jupiter.api.Test;
@@ -57,6 +58,30 @@ class MountRowTest {
                         Files.readAllLines(Path.of("src/test/resources/golden/v1/mounts.txt")));
         assertThat(MountRow.all(configs)).isEqualTo(Map.of(TOPIC, row));
         assertThat(MountPlace.all(configs, TOPIC)).containsExactly(placed, gone);
+        fold.replay(MetadataRecords.batch(MountRow.forgotten(configs, TOPIC), 0));
+        assertThat(fold.image().configs().isEmpty()).isTrue();
+    }
+
+    @Test
+    void aRewindIsAsItsPageSaysAndGoesWithItsMount() {
+        var rewind = new MountRewind(new PartitionId(TOPIC, 0), 20, 65_536, 65, 1_798_294_828_795L);
+        var row =
+                new MountRow(
+                        new MountRow.Bucket("mem:w", "w", "", ""), "orders", List.of(TOPIC), "");
+        MetadataFold fold = MetadataFold.empty();
+        ConfigurationsImage configs =
+                fold.replay(MetadataRecords.batch(List.of(row.record(TOPIC), rewind.record()), 0))
+                        .image()
+                        .configs();
+
+        assertThat(
+                        configs.configMapForResource(
+                                new ConfigResource(ConfigResource.Type.UNKNOWN, "mount-rewinds")))
+                .isEqualTo(
+                        Map.of(
+                                "AAAAAAAAAAAAAAAAAAAABQ:0",
+                                "end=20 writerEpoch=65536 ownEpoch=65 timeMs=1798294828795"));
+        assertThat(MountRewind.all(configs)).containsExactly(rewind);
         fold.replay(MetadataRecords.batch(MountRow.forgotten(configs, TOPIC), 0));
         assertThat(fold.image().configs().isEmpty()).isTrue();
     }

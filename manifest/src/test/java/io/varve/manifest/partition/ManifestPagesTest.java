@@ -370,4 +370,38 @@ final class ManifestPagesTest {
         forgotten.removeAll(known);
         assertThat(forgotten).as("seed %s, step %s", seed, step).isEmpty();
     }
+
+    @Test
+    void anyNumberOfRowsComesBackInFrontOfALogStartThatLiesAnywhere() throws Exception {
+        Random random = new Random(43);
+        addSegments(3_000);
+        for (int round = 0; round < 30; round++) {
+            long start = random.nextLong(manifest.logStart() + 1, manifest.archivedEnd() + 1);
+            commit(List.of(new ManifestDelta.MoveLogStart(start, "delete-records", 99)));
+            long back = Math.max(0, start - 1 - random.nextInt(random.nextBoolean() ? 30 : 30_000));
+            List<SegmentEntry> rows = new ArrayList<>();
+            for (long base = back / 10 * 10; base < start; base += 10) {
+                rows.add(ManifestTest.entry(base, base + 10).lentBy("orders", ID));
+            }
+            SegmentRun front =
+                    new SegmentRun(back, rows.getLast().endOffset(), rows, List.of())
+                            .clippedAt(start);
+
+            commit(List.of(new ManifestDelta.PutBack(front, List.of(new EpochStart(1, back)))));
+
+            assertThat(manifest.logStart()).isEqualTo(back);
+            assertThat(ManifestCodec.decode(ManifestCodec.encode(manifest), "again"))
+                    .isEqualTo(manifest);
+            for (long offset :
+                    List.of(
+                            back,
+                            start - 1,
+                            Math.min(start, manifest.archivedEnd() - 1),
+                            random.nextLong(back, start))) {
+                assertThat(rowsAt(offset).entryAt(offset).orElseThrow().baseOffset())
+                        .isEqualTo(offset / 10 * 10);
+            }
+            addSegments(random.nextInt(1, 50));
+        }
+    }
 }

@@ -16,6 +16,7 @@ import io.varve.recovery.snapshot.Lineage;
 import io.varve.recovery.snapshot.Moment;
 import io.varve.recovery.snapshot.RestorableTimes;
 import io.varve.recovery.snapshot.TickFinder;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
@@ -50,6 +52,8 @@ public record Timeline(
         List<String> notes) {
     /// Partitions of `__consumer_offsets` that are read at once.
     private static final int OFFSETS_AT_ONCE = 8;
+
+    private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(30);
 
     /// Which events are wanted.
     ///
@@ -195,11 +199,21 @@ public record Timeline(
                                     ? newest
                                     : BucketSnapshot.outline(store, finder.lastOf(generation)));
             MetadataEvents metadata = new MetadataEvents(span, events, times.ranUntil());
+            AtomicLong lastMs = new AtomicLong();
             // To the end: a tick's record comes later than its time.
             span.readMetadata(
                     store,
                     (timeMs, records) -> {
                         ticks.take(records);
+                        long beforeMs = lastMs.getAndSet(timeMs);
+                        if (beforeMs - timeMs > CLOCK_SKEW_MAX.toMillis()) {
+                            events.note(
+                                    "the controller's clock went back from "
+                                            + Instant.ofEpochMilli(beforeMs)
+                                            + " to "
+                                            + Instant.ofEpochMilli(timeMs)
+                                            + ", so the times of events around it may be wrong; check the plan before you go back to one");
+                        }
                         if (!Instant.ofEpochMilli(timeMs).isAfter(events.query().until())) {
                             metadata.take(timeMs, records);
                         }

@@ -24,6 +24,7 @@ import io.varve.recovery.RecoveryException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -305,6 +306,7 @@ final class TickLog {
         Instant reached = timeOf(checkpoint);
         Optional<Found> inherited = found(fold.image(), index, reached, reached);
         Optional<Tick> known = inherited.map(Found::tick);
+        Instant stored = storedAt.getOrDefault(index, Instant.EPOCH);
         List<Twice> twice = new ArrayList<>();
         List<Found> ticks = new ArrayList<>();
         List<ObjectInfo> journals = BucketSurvey.journalsOf(store, shard, index, until);
@@ -332,11 +334,17 @@ final class TickLog {
                             read.get().storedAt());
             if (own.isAfter(reached)) {
                 reached = own;
+            } else if (!StoreWitness.agree(own, reached)
+                    && StoreWitness.agree(reached, stored)
+                    && !read.get().storedAt().isBefore(stored)) {
+                // The store agreed with the clock until it was set back, and has gone on.
+                reached = Collections.max(List.of(reached, read.get().storedAt()));
             } else if (read.get().records() > 0 && !StoreWitness.agree(own, reached)) {
                 // The clock was set back, and the store cannot say which time was right.
                 twice.add(new Twice(own, reached));
                 reached = own;
             }
+            stored = read.get().storedAt();
             Optional<Found> found = found(fold.image(), index, reached, changedAt);
             if (!found.map(Found::tick).equals(known)) {
                 found.ifPresent(ticks::add);
