@@ -38,7 +38,7 @@ public record TrimPlan(
                     ? "this cannot be undone, because no restore window keeps the topic's past"
                     : "this can be undone for "
                             + Protection.text(Duration.ofMillis(windowMs))
-                            + " by restoring the topic to the moment before"
+                            + ", and later records stay"
                             + (whole ? "" : ", but not for records of the last seconds");
         }
     }

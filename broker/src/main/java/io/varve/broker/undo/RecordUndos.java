@@ -134,7 +134,8 @@ public final class RecordUndos {
     }
 
     private ObjectStore metered() {
-        return new PlanMeter(store, Runtime.getRuntime().maxMemory() / HEAP_PARTS);
+        long heapBytes = Runtime.getRuntime().maxMemory() / HEAP_PARTS;
+        return new PlanMeter(new ReadOnce(store, heapBytes / 8), heapBytes - heapBytes / 8);
     }
 
     private UndoReport.Cut cut(UndoRequest.When when)

@@ -25,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -134,7 +135,10 @@ public final class UndoCalls {
                 view.metadata()
                         .topic(id.topicId())
                         .orElseThrow(() -> new IOException("the topic was deleted"));
-        int shard = ClusterMetadata.shardOf(topic.partitions().get(id.partition())).orElse(-1);
+        int shard =
+                ClusterMetadata.shardOf(
+                                Objects.requireNonNull(topic.partitions().get(id.partition())))
+                        .orElse(-1);
         int leader =
                 leaders.of(shard)
                         .orElseThrow(

@@ -106,7 +106,9 @@ final class TopicTrim implements Callable<Integer> {
         TrimPlan done = trims.run(name, plan.order(force));
         String how =
                 done.undo().possible()
-                        ? ": `varve recover list --topic " + name + " --bucket URL` names it"
+                        ? ": `varve recover list --topic "
+                                + name
+                                + " --bucket URL` has the ID for `varve recover undo`"
                         : "";
         output.print(
                 new Trimmed(done, true),

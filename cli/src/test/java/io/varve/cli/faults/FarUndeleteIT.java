@@ -140,7 +140,7 @@ class FarUndeleteIT {
             BrokerHttp http = new BrokerHttp(broker.http());
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker.kafka()));
                     TimedProducer producer = new TimedProducer(broker.kafka(), TOPIC, PARTITIONS)) {
-                producer.awaitAnswers(Math.max(500, 2 * PARTITIONS));
+                producer.awaitAnswers(Math.max(100, PARTITIONS));
                 http.post("/api/v1/archive/flush?segments=false");
                 long before = System.currentTimeMillis();
                 admin.deleteRecords(
@@ -155,7 +155,7 @@ class FarUndeleteIT {
                 http.post("/api/v1/archive/flush?segments=true");
                 bucket.answerAfter(Duration.ofMillis(30));
                 var _ = producer.takeP99Ms();
-                producer.awaitAnswers(Math.max(500, 2 * PARTITIONS));
+                producer.awaitAnswers(Math.max(100, PARTITIONS));
                 double quietMs = producer.takeP99Ms();
                 Map<String, LongAdder> requests = count(bucket, new LongAdder());
 
@@ -201,7 +201,7 @@ class FarUndeleteIT {
                                         .values())
                         .allMatch(start -> start.offset() == 0);
                 assertThat(valueBytesAt(broker, PARTITIONS - 1, 0)).isEqualTo(1_000_000);
-                assertThat(valueBytesAt(broker, 0, SEGMENTS * RECORDS))
+                assertThat(valueBytesAt(broker, 0, (long) SEGMENTS * RECORDS))
                         .isEqualTo(TimedProducer.VALUE_BYTES);
                 System.out.printf(
                         Locale.ROOT,

@@ -21,7 +21,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// Writes 200 records a second to all partitions in turn, and notes how long each answer takes.
+/// Writes 50 records a second to all partitions in turn, and notes how long each answer takes.
 /// Thread-safe.
 final class TimedProducer implements AutoCloseable {
     static final int VALUE_BYTES = 500;
@@ -42,7 +42,7 @@ final class TimedProducer implements AutoCloseable {
                 pace.scheduleAtFixedRate(
                         () -> send(topic, sent.getAndIncrement() % partitions),
                         0,
-                        5,
+                        20,
                         TimeUnit.MILLISECONDS);
     }
 

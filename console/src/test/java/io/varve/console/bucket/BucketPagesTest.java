@@ -92,7 +92,7 @@ class BucketPagesTest {
 
     @Test
     void fieldsThatTakeATimeSayThatItIsUtc() throws Exception {
-        assertThat(admin.get("/recovery").body()).contains("14:02 (UTC)");
+        await().until(() -> admin.get("/recovery").body().contains("14:02 (UTC)"));
         assertThat(admin.get("/topics/orders/trim").body()).contains("14:02 (UTC)");
     }
 

@@ -229,7 +229,6 @@ class RecoveryBrowserTest {
                 .executeScript(
                         "[...document.querySelectorAll('.mark')].find(mark => mark.ariaLabel.includes('Topic created')).focus()");
         new Actions(browser.driver()).sendKeys(Keys.ARROW_UP, Keys.ENTER).perform();
-
-        browser.sees("3 offsets come back");
+        browser.sees("3 offsets in 3 partitions come back");
     }
 }
