@@ -101,6 +101,8 @@
     <varve.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</varve.jvm.flags>
     <!-- For one run, e.g. -Dtest.heap=4g. System properties such as -Dsim.seed=8731 reach the tests as they are. -->
     <test.heap>2g</test.heap>
+    <!-- The format is checked with -Plint; "./mvnw spotless:apply" mends it. -->
+    <spotless.check.skip>true</spotless.check.skip>
     <!--
       Short lives: an optimizing compiler costs more than it saves. For long runs: -Dtest.jvm=-XX:+UseParallelGC. Large
       pages, where Linux offers them, save the kernel work; other systems do not know the option.
@@ -829,6 +831,9 @@
       <modules>
         <module>lint</module>
       </modules>
+      <properties>
+        <spotless.check.skip>false</spotless.check.skip>
+      </properties>
     </profile>
     <profile>
       <!--

@@ -32,7 +32,7 @@
   </svg>
   <input id="slider" type="range" aria-label="Pick a moment" hidden min="${drawing.from().toEpochMilli()}" max="${drawing.until().toEpochMilli()}" step="${drawing.stepMs()}" value="${drawing.until().toEpochMilli()}">
   <div class="row pick">
-    <span class="muted grow">Click an event to go back to just before it, or pick any moment. Times are UTC.</span>
+    <span class="muted grow">Click an event to undo it, or pick any moment. Times are UTC.</span>
     <input id="at" name="at" aria-label="Moment" required placeholder="14:02 (UTC), or 20m ago" autocomplete="off" spellcheck="false" size="28">
     <button class="primary">Go back to this moment</button>
   </div>

@@ -31,6 +31,7 @@ import java.util.TreeMap;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -339,6 +340,8 @@ class CompactionTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void aRandomLifeKeepsWhatEachKeyIsNow() throws Exception {
         long firstSeed = FirstSeed.get();
         long runs = Long.getLong("sim.seed") != null ? 1 : Long.getLong("sim.seeds", 40);

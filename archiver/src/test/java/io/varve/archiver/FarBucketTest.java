@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +60,8 @@ class FarBucketTest {
 
     @ParameterizedTest
     @EnumSource(StoreVerification.class)
+    @Tag("long")
+    @Tag("every-run")
     void theFloorFollowsAndLocalDiskStaysBounded(StoreVerification verification) {
         Policy policy =
                 new Policy(

@@ -7,6 +7,7 @@ import io.varve.manifest.PartitionId;
 import io.varve.manifest.checkpoint.CheckpointStore;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,8 @@ class ManyJournalsTest {
     @TempDir private Path temporary = Path.of("");
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void segmentsComeSoonerAndCheckpointsLessOften() throws Exception {
         ShardWorld world = new ShardWorld(temporary);
         PartitionId orders = world.tier.open("orders", 0);

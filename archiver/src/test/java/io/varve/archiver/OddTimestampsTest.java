@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +52,8 @@ class OddTimestampsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
+    @Tag("every-run")
     void aQuietPartitionKeepsAWeek(Stamp stamp) {
         world.policy = keeping(OptionalLong.of(7 * DAY_MS), 1 << 20);
         int hours = 9 * 24;

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,6 +87,8 @@ class PagedManifestTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void aPageThatGoesTakesItsSegmentsWithItAlsoAcrossLeaders() throws Exception {
         long end = manifest().pages().getLast().endOffset();
         int left = BATCHES - (int) (end + 4) / 2;
@@ -125,6 +128,8 @@ class PagedManifestTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void retentionByBytesReadsOnePageAtMost() throws Exception {
         world.policy =
                 new Policy(

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -111,6 +112,8 @@ class RequestPlanTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void everyRequestIsPlanned() {
         open();
         live(18 * HOUR_MS, WRITTEN_EACH_MS);

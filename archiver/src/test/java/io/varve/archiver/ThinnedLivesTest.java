@@ -64,6 +64,8 @@ class ThinnedLivesTest {
     private final DirectCensus census = new DirectCensus();
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void everyTickReadsAsItWasWrittenInLivesThatOnceFailed() throws Exception {
         lives(6, 1);
         lives(40, 1);

@@ -69,6 +69,7 @@ class CommandsTest {
     /// Each can be copied from the help as it stands, and is right.
     @TestFactory
     Stream<DynamicTest> everyExampleIsALineOfTheHelpThatParses() {
+        CommandLine varve = Main.commandLine();
         return all().stream()
                 .map(command ->
                         DynamicTest.dynamicTest(
@@ -79,7 +80,7 @@ class CommandsTest {
                                     assertThat(examples).isNotEmpty();
                                     assertThat(Run.of(words(command, "--help")).out().lines())
                                             .containsAll(examples);
-                                    examples.forEach(CommandsTest::requireItParses);
+                                    examples.forEach(example -> requireItParses(varve, example));
                                 }));
     }
 
@@ -108,7 +109,7 @@ class CommandsTest {
                 .toList();
     }
 
-    private static void requireItParses(String example) {
+    private static void requireItParses(CommandLine varve, String example) {
         List<String> ofVarve =
                 Pattern.compile("varve [^|()]+")
                         .matcher(example)
@@ -123,7 +124,7 @@ class CommandsTest {
                             .results()
                             .map(word -> word.group().replace("'", ""))
                             .toArray(String[]::new);
-            Main.commandLine().parseArgs(Arrays.copyOfRange(words, 1, words.length));
+            varve.parseArgs(Arrays.copyOfRange(words, 1, words.length));
         }
     }
 

@@ -32,6 +32,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -332,6 +333,8 @@ class ExportTest {
 
     /// Damage in the second segment stops the first run in the middle.
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void aRepeatFinishesTheFirstCutAlthoughTheBucketHasGoneOn() throws Exception {
         source.done("topic create half --partitions 1 --config max.message.bytes=100");
         for (String value : List.of("a", "b", "c")) {

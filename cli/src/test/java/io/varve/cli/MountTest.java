@@ -132,6 +132,8 @@ class MountTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void aMountIsItsWritersTopicForConsumersAndRefusesChanges() throws Exception {
         startAndMount(Map.of());
         long later = writer.cut();

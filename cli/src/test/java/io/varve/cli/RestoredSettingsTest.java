@@ -29,6 +29,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +44,8 @@ class RestoredSettingsTest {
     private int canaries;
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void aRestoredClusterKeepsItsRetentionAndAStricterFileDeletesNothingUnasked() throws Exception {
         try (OneBroker lost = start("lost", FOR_EVER)) {
             fill(lost, "orders", Map.of(), MONTH);
@@ -91,6 +94,8 @@ class RestoredSettingsTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void aBrokerThatJoinsLaterWithAnotherCleanupPolicyHoldsTheTopic() throws Exception {
         try (OneBroker lost = start("lost", Map.of())) {
             fill(lost, "orders", Map.of(), Duration.ZERO);

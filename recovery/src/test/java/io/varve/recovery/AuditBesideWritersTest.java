@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -170,6 +171,8 @@ class AuditBesideWritersTest {
 
     @ParameterizedTest
     @EnumSource(AuditLevel.class)
+    @Tag("long")
+    @Tag("every-run")
     void whatComesAndGoesMeanwhileIsNoFinding(AuditLevel level) throws Exception {
         for (int spacing = 1; spacing <= SPACINGS; spacing++) {
             LivedCluster lived =

@@ -14,6 +14,7 @@ import io.varve.recovery.restore.RecoveryRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Nothing is found where nothing is wrong, at any level.
@@ -107,6 +108,8 @@ class AuditHealthyTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void aManifestWithPagesAlsoAfterARestore() throws Exception {
         BucketBuilder cluster = AuditedBuckets.paged(340);
         isHealthy(cluster.store);

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A partition of so many segments that its manifest has pages.
@@ -78,6 +79,8 @@ class PagedManifestRecoveryTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void aPageThatIsGoneOrDamagedIsNamedAndNothingBehindItIsTakenForIt() throws Exception {
         byte[] bytes = WholeObjects.read(store, page);
         store.delete(List.of(page));

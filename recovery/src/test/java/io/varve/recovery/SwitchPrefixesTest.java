@@ -32,6 +32,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,8 @@ final class SwitchPrefixesTest {
     private final List<Map<String, String>> prefixes = new ArrayList<>();
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void eachPrefixIsAuditedRepairedAndRestoredAsThePlainBucket() throws Exception {
         lived = new LivedCluster(5);
         master = MasterKey.create(folder.resolve("key"), new SecureRandom());

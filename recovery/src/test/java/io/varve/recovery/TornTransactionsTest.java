@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -143,6 +144,8 @@ class TornTransactionsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("long")
+    @Tag("every-run")
     void noTornTransactionIsMissedWhereverTheShardsEnd(boolean kip890) throws Exception {
         long first = Long.getLong("sim.seed", new Random().nextLong());
         int torn = 0;

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,6 +91,8 @@ class RaftLinesTest {
 
     /// A busy log thread logs at least one new entry in each turn, so one old entry is not enough.
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void aFollowerThatIsBehindGetsManyEntriesInOneTurnOfTheLeadersLogThread() throws Exception {
         peers.startThree();
         int leader = peers.leader();
@@ -200,6 +203,8 @@ class RaftLinesTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void whatALeaderWroteAloneStaysCutOffAfterItsRestarts() throws Exception {
         peers.startThree();
         int old = peers.leader();

@@ -32,6 +32,7 @@ import org.apache.kafka.common.requests.SaslAuthenticateRequest;
 import org.apache.kafka.common.requests.SaslAuthenticateResponse;
 import org.apache.kafka.common.requests.SaslHandshakeRequest;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -128,6 +129,8 @@ class TokensTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void aTokenOfTheRightKeyIssuerAndAudienceIsALogin() throws Exception {
         try (ListenerSecurity security =
                 security(

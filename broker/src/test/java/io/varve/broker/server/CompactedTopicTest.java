@@ -71,6 +71,8 @@ final class CompactedTopicTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void aClusterOutOfItsBucketHasTheNewestRecordOfEachKeyAtItsOffset() throws Exception {
         PartitionId id;
         try (RunningBroker running = start("first")) {

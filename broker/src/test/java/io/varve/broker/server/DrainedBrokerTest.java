@@ -32,6 +32,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,6 +46,8 @@ class DrainedBrokerTest {
     private final HttpClient http = HttpClient.newHttpClient();
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void aBrokerLeavesForGoodWhileProducersWrite() throws Exception {
         try (ThreeRunningBrokers three =
                 ThreeRunningBrokers.start(

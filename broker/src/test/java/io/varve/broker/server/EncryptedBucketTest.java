@@ -40,6 +40,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -148,6 +149,8 @@ final class EncryptedBucketTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void aReaderOfTheWholeBucketFindsNoRecordAndItsOwnerRestoresIt() throws Exception {
         new OlderObjects(stored, encrypt(), folder, new SecureRandom()).encrypt();
         try (RunningBroker running = start("first", Optional.of(keyFile))) {
@@ -167,6 +170,8 @@ final class EncryptedBucketTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void aBucketIsSwitchedOverAndItsOlderObjectsAreEncryptedWhileABrokerRuns() throws Exception {
         try (RunningBroker plain = start("first", Optional.empty())) {
             plain.createTopic("orders", Map.of());

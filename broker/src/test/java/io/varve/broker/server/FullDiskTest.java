@@ -27,6 +27,7 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,6 +68,8 @@ final class FullDiskTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void pastTheHighMarkOnlyWhatTheBucketDoesNotTakeIsRefused() throws Exception {
         try (RunningBroker running = start();
                 KafkaProducer<byte[], byte[]> hasty = producer(running, HASTY)) {

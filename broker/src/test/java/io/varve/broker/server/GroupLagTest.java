@@ -25,6 +25,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -153,6 +154,8 @@ final class GroupLagTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void aRecordInTheBucketIsReadOnce() throws Exception {
         running.createTopic("cold", Map.of("local.retention.ms", "1"));
         long nowMs = produceHourly("cold");

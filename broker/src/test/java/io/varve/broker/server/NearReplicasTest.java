@@ -22,6 +22,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.replica.RackAwareReplicaSelector;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,8 @@ final class NearReplicasTest {
     @TempDir private Path directory;
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void aConsumerReadsFromTheReplicaInItsRack() throws Exception {
         try (ThreeRunningBrokers cluster =
                         ThreeRunningBrokers.start(

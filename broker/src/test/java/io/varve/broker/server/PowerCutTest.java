@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +50,8 @@ final class PowerCutTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void theFirstBrokerWaitsForTheMajority() throws Exception {
         try (RunningBroker one = begin(1)) {
             assertThat(one.broker.awaitReady(LIMIT)).isTrue();

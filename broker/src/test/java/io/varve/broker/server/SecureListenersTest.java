@@ -28,6 +28,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -123,6 +124,8 @@ class SecureListenersTest {
         "SASL_SSL, SCRAM-SHA-256",
         "SASL_SSL, SCRAM-SHA-512",
     })
+    @Tag("long")
+    @Tag("every-run")
     void aUserWritesAndReads(String listener, String mechanism) throws Exception {
         writeAndRead(login(listener, mechanism, "alice", "secret"));
     }
@@ -145,6 +148,8 @@ class SecureListenersTest {
 
     @ParameterizedTest
     @CsvSource({"SCRAM-SHA-256", "SCRAM-SHA-512"})
+    @Tag("long")
+    @Tag("every-run")
     void aTokenIsALoginOfItsOwnerUntilItEnds(String mechanism) throws Exception {
         try (Admin admin = Admin.create(login("SASL_SSL", "PLAIN", "alice", "secret"))) {
             DelegationToken token = admin.createDelegationToken().delegationToken().get();

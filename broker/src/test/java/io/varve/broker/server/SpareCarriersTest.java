@@ -11,12 +11,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import jdk.management.VirtualThreadSchedulerMXBean;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// In a process of its own, because it stops all virtual threads.
 class SpareCarriersTest {
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void virtualThreadsThatWaitForAClassOnAllCarriersGoOnAndTheSparesAreTakenBack(
             @TempDir Path folder) throws Exception {
         Path output = folder.resolve("output");

@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +34,8 @@ final class WrongClockTest {
 
     @ParameterizedTest
     @CsvSource({"1, false", "-1, false", "1, true", "-1, true"})
+    @Tag("long")
+    @Tag("every-run")
     void aWrongTimeDoesNotStick(int sign, boolean fromTheStart) throws Exception {
         if (fromTheStart) {
             try (RunningBroker founder = RunningBroker.start(directory, Map.of(), bucket)) {

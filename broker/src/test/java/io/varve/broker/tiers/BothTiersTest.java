@@ -63,6 +63,8 @@ final class BothTiersTest {
     private History history;
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void oneBrokerKeepsKafkasGuarantees() throws Exception {
         try (RunningBroker running = RunningBroker.start(directory, SETTINGS);
                 Admin admin = admin(running.broker.kafka())) {

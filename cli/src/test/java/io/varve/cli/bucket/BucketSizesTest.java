@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -160,6 +161,8 @@ class BucketSizesTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void lsReadsABucketOfManyPages() throws Exception {
         try (ObjectStore store = ObjectStores.open(bucket)) {
             for (int i = 0; i < 2_100; i++) {

@@ -28,6 +28,8 @@ class DevIT {
     @TempDir Path folder;
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void startsOnFreePortsAndStopsWhenToldTo() throws Exception {
         try (VarveProcess dev = VarveProcess.dev(folder.resolve("data"))) {
             dev.awaitReady(READY_LIMIT);
@@ -98,6 +100,8 @@ class DevIT {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void aDataDirectoryHasOneBroker() throws Exception {
         Path data = folder.resolve("data");
         try (VarveProcess dev = VarveProcess.dev(data)) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,8 @@ class RecoverIT {
     @TempDir Path folder;
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void theCommandsTellOneStoryFromTheFirstRecordToTheVerifiedRestore() throws Exception {
         String bucket = "file://" + folder.resolve("bucket");
         try (VarveProcess dev = VarveProcess.dev(folder.resolve("data"), "--bucket", bucket)) {

@@ -37,6 +37,8 @@ class BucketAwayIT {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void producersAndReadersGoOnAndNothingIsMissingAfterwards() throws Exception {
         SeededRecords records = SeededRecords.of(100, 2_000);
         try (BrokerNode broker = BrokerNode.in(folder).with("archive.interval.ms", "200").start()) {

@@ -89,6 +89,8 @@ class MistakesIT {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void aBadReleaseADeletedGroupAndADeletedTopicAreUndoneWhileTheClusterRuns() throws Exception {
         mend("a bad release", this::writeGarbage);
         mend(

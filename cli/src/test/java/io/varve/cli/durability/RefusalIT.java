@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,6 +53,8 @@ class RefusalIT {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void theDirectoryOfAnotherClusterOrBrokerAndTheBucketOfAnotherAreRefused() throws Exception {
         String otherBucket = "file://" + folder.resolve("other-bucket");
         try (ObjectStore bucket = ObjectStores.open(otherBucket)) {

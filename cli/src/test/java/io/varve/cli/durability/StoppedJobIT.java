@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,8 @@ class StoppedJobIT {
     @TempDir Path folder;
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void healthAndMetricsNameAJournalerThatHasStopped() throws Exception {
         try (BrokerNode broker = BrokerNode.in(folder).with("archive.interval.ms", "200").start()) {
             Cluster.createTopic(broker.kafka(), NumberedRecords.TOPIC, 1);

@@ -19,6 +19,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,8 @@ class SyscallOrderIT {
     @TempDir Path folder;
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void theFlushPrecedesTheAnswer() throws Exception {
         assumeThat(straceRuns())
                 .as("strace is not installed or may not trace: the order of flushes is not tested")

@@ -41,6 +41,8 @@ class TopicRestoreIT {
             String value) {}
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void aDeletedTopicComesBackOnOneBrokerAndGoesOn() throws Exception {
         comesBackWhileTheClusterRunsAndGoesOn(1);
     }

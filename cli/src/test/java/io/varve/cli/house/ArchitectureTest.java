@@ -177,7 +177,7 @@ class ArchitectureTest {
 
     @Test
     void caffeineIsKnownWhereThingsAreCached() {
-        // These two remember names of groups for a short time, and hold no records.
+        // Two remember names of groups for a short time, and one serves a single plan.
         noClasses()
                 .that()
                 .resideOutsideOfPackage("io.varve.broker.cold..")
@@ -185,6 +185,8 @@ class ArchitectureTest {
                 .doNotHaveSimpleName("RemovedMembers")
                 .and()
                 .doNotHaveSimpleName("GroupCorrections")
+                .and()
+                .doNotHaveSimpleName("ReadOnce")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("com.github.benmanes.caffeine..")

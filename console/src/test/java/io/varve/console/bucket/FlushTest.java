@@ -12,12 +12,15 @@ import java.util.concurrent.Executors;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A flush waits for what was acknowledged before it, not for what comes meanwhile.
 class FlushTest {
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void segmentsAreWrittenWhileAProducerGoesOn(@TempDir Path folder) throws Exception {
         try (ConsoleBroker broker = ConsoleBroker.start(folder, Map.of());
                 var producer =

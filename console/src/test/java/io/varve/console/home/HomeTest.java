@@ -16,12 +16,15 @@ import java.util.Map;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The home and brokers pages of one real broker.
 class HomeTest {
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void theSentenceFollowsWhatARestoreWouldGive(@TempDir Path folder) throws Exception {
         try (ConsoleBroker broker =
                 ConsoleBroker.secured(folder, Map.of("archive.interval.ms", "200"))) {

@@ -47,6 +47,8 @@ class RecoveryBrowserTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void recordsThatWereDeletedByMistakeComeBackByClicks() throws Exception {
         // No tick has these records yet.
         broker.createTopic("orders", Orders.PARTITIONS);
@@ -220,6 +222,7 @@ class RecoveryBrowserTest {
         orders.trim("clicks", 1);
         browser.open("/recovery?topic=clicks").sees("Records deleted");
 
+        browser.sees("Times are UTC");
         browser.driver().findElement(By.id("slider")).sendKeys(Keys.ARROW_LEFT);
         assertThat(browser.driver().findElement(By.id("at")).getDomProperty("value"))
                 .endsWith(" UTC");

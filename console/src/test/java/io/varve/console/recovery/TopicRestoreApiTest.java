@@ -238,6 +238,8 @@ class TopicRestoreApiTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void aUserSeesAndRestoresOnlyWhatItsRightsCover() throws Exception {
         orders.create("mine", 9);
         orders.create("secret-topic", 9);

@@ -126,6 +126,8 @@ class LoginTest {
 
     @Test
     @Tag("browser")
+    @Tag("long")
+    @Tag("every-run")
     void aPersonLogsInAndOut() throws Exception {
         try (Browser browser = Browser.at(broker.url())) {
             browser.open("/no-such-page")

@@ -12,6 +12,7 @@ import io.varve.objectstore.PutMode;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class NestedClustersTest {
@@ -131,6 +132,8 @@ final class NestedClustersTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void asksABoundedNumberOfTimes() throws IOException {
         for (int folder = 0; folder < 100; folder++) {
             for (int i = 0; i < 1_001; i++) {

@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -120,13 +121,13 @@ final class PackTest {
         store.put("p", small().body(), PutMode.IF_ABSENT);
         byte[] whole = WholeObjects.read(store, "p");
         ByteBuffer trailer = ByteBuffer.wrap(whole, whole.length - 32, 32).slice();
-        trailer.putShort(16, (short) 4);
+        trailer.putShort(16, (short) 5);
         trailer.putInt(20, Crc32c.of(trailer.slice(0, 20)));
         store.put("p", ObjectBody.of(whole), PutMode.OVERWRITE);
 
         assertThatThrownBy(() -> PackReader.open(store, "p"))
                 .isInstanceOf(VersionTooNewException.class)
-                .hasMessageContaining("version=4");
+                .hasMessageContaining("version=5");
     }
 
     @Test
@@ -152,6 +153,8 @@ final class PackTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void largeSegmentIsFoundByOffsetAndByTime() throws IOException {
         long seed = RandomSeed.next();
         Random random = RandomSeed.random(seed);

@@ -32,6 +32,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class ManifestPagesTest {
@@ -107,6 +108,8 @@ final class ManifestPagesTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void deletingNearlyAllOfAHundredPagesReadsOneAndNamesNothingOneByOne() throws Exception {
         for (int i = 0; i < 200; i++) {
             addSegments(100);
@@ -248,6 +251,8 @@ final class ManifestPagesTest {
     /// Goal: whatever is added, deleted and replaced, in whatever order, look-ups give what a plain
     /// list gives, the document stays small, and no object is forgotten.
     @RepeatedTest(2)
+    @Tag("long")
+    @Tag("every-run")
     void pagesAndDocumentTogetherAreOneList() throws Exception {
         long seed = RandomSeed.next();
         Random random = RandomSeed.random(seed);

@@ -7,8 +7,11 @@ import io.varve.objectstore.StoreLimits;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("long")
+@Tag("every-run")
 final class MinioBadConnectionTest extends BadConnectionContract {
     @RegisterExtension static final Minio MINIO = new Minio();
 

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.objectstore.s3;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("long")
+@Tag("every-run")
 final class MinioListingTest extends ListingContract {
     @RegisterExtension static final Minio MINIO = new Minio();
 

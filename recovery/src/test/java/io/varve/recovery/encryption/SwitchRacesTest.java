@@ -35,6 +35,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,6 +56,8 @@ final class SwitchRacesTest {
     @TempDir Path folder;
 
     @Test
+    @Tag("long")
+    @Tag("every-run")
     void noObjectIsReplacedLostOrLeftPlain() throws Exception {
         MasterKey master = MasterKey.create(folder.resolve("key"), new SecureRandom());
         long first = Long.getLong("sim.seed", System.nanoTime());
