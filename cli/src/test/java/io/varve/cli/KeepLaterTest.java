@@ -201,6 +201,7 @@ class KeepLaterTest {
         cluster.close();
         cluster.restore("");
         cluster.start();
+        var _ = at().cut();
         at().write("older", "d", "e");
         at().deleteRecords("older", 4);
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.manifest.generation.ClusterFiles;
 import io.varve.objectstore.ObjectStore;
 import io.varve.recovery.audit.Audit;
+import io.varve.recovery.audit.AuditFinding;
 import io.varve.recovery.audit.AuditLevel;
 import io.varve.recovery.audit.AuditOptions;
 import io.varve.recovery.audit.AuditReport;
@@ -72,6 +73,32 @@ class AuditHealthyTest {
         lived.cluster.journalAll();
         AuditedBuckets.restore(lived);
         isHealthy(lived.store);
+    }
+
+    @Test
+    void aRestoredClusterWhoseManifestStillNamesWhatATrimHasRemoved() throws Exception {
+        LivedCluster lived = AuditedBuckets.lived(2);
+        lived.cluster.createTopic("trimmed", 1, Map.of());
+        for (int i = 0; i < 2; i++) {
+            lived.cluster.append("trimmed", 0, 5);
+            lived.cluster.journalAll();
+            lived.cluster.segment(lived.cluster.id("trimmed", 0));
+        }
+        lived.cluster.moveLogStart("trimmed", 0, 5);
+        lived.cluster.journalAll();
+        AuditedBuckets.restore(lived);
+        List<String> segments =
+                Restored.objects(lived.store).keySet().stream()
+                        .filter(key -> key.matches("topics/trimmed/.*/segments/.*"))
+                        .sorted()
+                        .toList();
+
+        lived.store.delete(segments.subList(0, 1));
+        isHealthy(lived.store);
+
+        lived.store.delete(segments.subList(1, 2));
+        assertThat(Audit.run(lived.store, AuditOptions.of(AuditLevel.NAMES)).findings())
+                .anyMatch(AuditFinding::isBad);
     }
 
     @Test

@@ -53,7 +53,8 @@ final class PartitionAudit {
                 new ManifestAudit(
                         pass, bucket.lives(), listing, known.map(ShardState.Known::manifest));
         Optional<PartitionManifest> manifest = manifests.read();
-        SegmentJoin join = new SegmentJoin(pass, bucket.lives(), listing);
+        long logStart = known.map(ShardState.Known::logStart).orElse(0L);
+        SegmentJoin join = new SegmentJoin(pass, bucket.lives(), listing, logStart);
         if (manifest.isPresent()) {
             join.serve(manifest.get());
         }
@@ -61,9 +62,7 @@ final class PartitionAudit {
             keep(join, named);
         }
         long archivedEnd =
-                Math.max(
-                        known.map(ShardState.Known::logStart).orElse(0L),
-                        manifest.map(PartitionManifest::archivedEnd).orElse(0L));
+                Math.max(logStart, manifest.map(PartitionManifest::archivedEnd).orElse(0L));
         if (!manifests.namesUnknown() && (known.isPresent() || manifest.isPresent())) {
             direct(join, manifest, archivedEnd);
         }

@@ -43,6 +43,7 @@ final class SegmentJoin {
     private final Lives lives;
     private final PartitionListing listing;
     private final PackAudit packs;
+    private final long logStart;
     private final BitSet claimed = new BitSet();
     private final Set<String> claimedPages = new HashSet<>();
     private final Ranges unknown = new Ranges();
@@ -51,7 +52,9 @@ final class SegmentJoin {
     private Map<String, ObjectInfo> borrowed = Map.of();
     private String namedBy = "the manifest";
 
-    SegmentJoin(AuditPass pass, Lives lives, PartitionListing listing) {
+    /// @param logStart as the partition's shard has it
+    SegmentJoin(AuditPass pass, Lives lives, PartitionListing listing, long logStart) {
+        this.logStart = logStart;
         this.pass = pass;
         this.lives = lives;
         this.listing = listing;
@@ -190,6 +193,12 @@ final class SegmentJoin {
         String key = entry.key(listing.topicName(), listing.id());
         OptionalInt at = listing.find(entry);
         Optional<ObjectInfo> stored = stored(entry);
+        // A restore takes a manifest that may lag behind a trim, and needs nothing below the start.
+        if (stored.isEmpty()
+                && entry.endOffset() <= logStart
+                && entry.generation() < lives.current()) {
+            return List.of();
+        }
         if (stored.isEmpty()) {
             pass.add(
                     about(
