@@ -116,15 +116,15 @@ record Undoer(Clients clients, Cluster cluster) implements Workload.Client {
 
     /// A time whose tick has all that this client wrote so far, and nothing that it writes next.
     private Instant cut(RandomGenerator random) throws IOException, InterruptedException {
-        flush(random);
+        tick(random);
         Instant time = Instant.now();
-        flush(random);
+        tick(random);
         return time;
     }
 
-    private void flush(RandomGenerator random) throws IOException, InterruptedException {
-        JsonNode answer = AdminApi.ask(anyBroker(random), "POST", "archive/flush");
-        if (!answer.has("partitions") || answer.hasNonNull("noTick")) {
+    private void tick(RandomGenerator random) throws IOException, InterruptedException {
+        JsonNode answer = AdminApi.ask(anyBroker(random), "GET", "broker/tick");
+        if (answer.has("error") || answer.hasNonNull("noTick")) {
             throw new IOException("no tick: " + answer);
         }
     }
