@@ -2,10 +2,13 @@
 package io.varve.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.varve.manifest.generation.ClusterFiles;
 import io.varve.objectstore.CountingObjectStore;
 import io.varve.objectstore.memory.MemoryObjectStore;
+import io.varve.recovery.content.PartitionPlan;
 import io.varve.recovery.history.Event;
 import io.varve.recovery.history.PastOffsets;
 import io.varve.recovery.history.Timeline;
@@ -19,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import org.apache.kafka.common.config.ConfigResource;
@@ -81,7 +85,61 @@ class TimelineTest {
     }
 
     private RecoveryPlan before(Event event) throws Exception {
-        return RecoveryPlanner.plan(store, new Moment.At(event.before()), 0);
+        RecoveryPlan plan = RecoveryPlanner.plan(store, new Moment.At(event.before()), 0);
+        if (event.cut() != null) {
+            assertThat(atCut(event).restoredUntil()).isEqualTo(plan.restoredUntil());
+        }
+        return plan;
+    }
+
+    private RecoveryPlan atCut(Event event) throws Exception {
+        return RecoveryPlanner.plan(
+                store, Moment.named(Objects.requireNonNull(event.cut()).name()), 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCutLeadsToJustBeforeItsEventThoughAllClocksWentBack(boolean checkpointed)
+            throws Exception {
+        clock.pass(Duration.ofHours(2));
+        tick();
+        clock.pass(Duration.ofHours(-1));
+        bucket.append("orders", 0, 10);
+        tick();
+        bucket.moveLogStart("orders", 0, 15);
+        tick();
+        if (checkpointed) {
+            checkpoints();
+        }
+        bucket.append("orders", 0, 10);
+        tick();
+        bucket.removeTopicInMetadata("orders");
+        bucket.closePartitions("orders");
+        tick();
+        clock.pass(Duration.ofHours(2));
+        tick();
+
+        Timeline timeline = Timeline.read(store, Timeline.Query.ALL);
+
+        assertThat(timeline.notes()).singleElement().asString().contains("clock went back");
+        assertThat(timeline.events())
+                .map(event -> atCut(event).partition("orders", 0).orElseThrow())
+                .extracting(PartitionPlan::logStart, PartitionPlan::endOffset)
+                .containsExactly(tuple(0L, 20L), tuple(15L, 30L));
+    }
+
+    @Test
+    void aCutThatTheBucketDoesNotHaveIsRefused() throws Exception {
+        bucket.moveLogStart("orders", 0, 4);
+        tick();
+        String old = Objects.requireNonNull(events().getFirst().cut()).name();
+        clock.pass(Duration.ofDays(2));
+        tick();
+
+        for (String cut : List.of(old, "@1.999999", "@2.0")) {
+            assertThatThrownBy(() -> RecoveryPlanner.plan(store, Moment.named(cut), 0))
+                    .hasMessageContaining("no such cut: cut=" + cut);
+        }
     }
 
     @ParameterizedTest

@@ -81,10 +81,13 @@ public final class RecordUndo {
         if (topic == null) {
             throw new CommandFailure(
                     "this event is of several topics; name those that you mean: varve recover run --topic NAME --at "
-                            + event.at()
+                            + event.wayBack()
                             + " --in-place --keep-later");
         }
-        UndoRequest.When before = UndoRequest.When.at(Instant.parse(event.at()).toEpochMilli());
+        UndoRequest.When before =
+                event.cut() != null
+                        ? new UndoRequest.When(null, event.cut())
+                        : UndoRequest.When.at(Instant.parse(event.at()).toEpochMilli());
         // An empty stretch of tombstones: those that clients wrote are no part of the event.
         return new UndoRequest(UndoRequest.Kind.PUT_BACK, List.of(topic), before, before);
     }

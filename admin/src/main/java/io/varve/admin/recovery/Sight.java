@@ -76,7 +76,8 @@ public record Sight(HttpUser user) {
                 event.count(),
                 event.lastTime(),
                 event.offsets(),
-                event.at());
+                event.at(),
+                event.cut());
     }
 
     private List<String> texts(List<String> texts) {

@@ -5,6 +5,7 @@ import io.varve.manifest.metadata.HiddenStretch;
 import io.varve.recovery.history.Event;
 import io.varve.recovery.history.Timeline;
 import io.varve.recovery.point.PointSummary;
+import io.varve.recovery.snapshot.Moment;
 import io.varve.recovery.snapshot.RestorableTimes;
 import java.time.Instant;
 import java.util.List;
@@ -51,6 +52,7 @@ public record TimelineView(
     /// @param id for `varve recover undo`
     /// @param at for `--at` and `--as-of`: just before the event; null when that is outside of the
     ///   window
+    /// @param cut for `--at`: the same without any clock; null for groups, which go back to a time
     public record Row(
             String id,
             String time,
@@ -63,7 +65,13 @@ public record TimelineView(
             long count,
             String lastTime,
             long offsets,
-            @Nullable String at) {}
+            @Nullable String at,
+            @Nullable String cut) {
+        /// The best value for `--at`; null when the way back is outside of the window.
+        public @Nullable String wayBack() {
+            return cut != null ? cut : at;
+        }
+    }
 
     /// @param limit of events; the newest are listed
     public static TimelineView of(String bucket, Timeline timeline, int limit) {
@@ -157,6 +165,8 @@ public record TimelineView(
     }
 
     private static Row row(Event event, Instant oldest) {
+        boolean gone = event.before().isBefore(oldest);
+        Moment.Before cut = event.cut();
         return new Row(
                 event.id(),
                 event.time().toString(),
@@ -169,7 +179,8 @@ public record TimelineView(
                 event.count(),
                 event.lastTime().toString(),
                 event.offsets(),
-                event.before().isBefore(oldest) ? null : event.before().toString());
+                gone ? null : event.before().toString(),
+                gone || cut == null ? null : cut.name());
     }
 
     private static @Nullable String iso(@Nullable Instant time) {

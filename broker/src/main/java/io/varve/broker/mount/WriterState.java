@@ -133,40 +133,42 @@ record WriterState(int generation, Optional<Cut> cut, MetadataImage image) {
                                 (one, other) -> row.id().topicId().equals(topicId) ? other : one));
         List<WentBack> all = new ArrayList<>();
         for (int number = 0; number < before.places().size(); number++) {
-            ShardId old = before.places().get(number).shard();
-            ShardId now = after.places().get(number).shard();
-            PartitionId id = new PartitionId(topicId, number);
-            List<WentBack> found = new ArrayList<>();
-            if (old != null && now == null) {
-                found.add(new WentBack(number, 0, 0));
-            } else if (old != null && now != null) {
-                if (old.generation() != now.generation() && restored.containsKey(number)) {
-                    found.add(restored.get(number));
-                }
-                if (!topicId.equals(before.row().topicId())) {
-                    RestoredRow.of(image.configs(), id)
-                            .ifPresent(row ->
-                                    found.add(
-                                            new WentBack(
-                                                    id.partition(),
-                                                    row.endOffset(),
-                                                    row.baseEpoch())));
-                }
-                if (old.generation() == now.generation()
-                        && old.shard() == now.shard()
-                        && old.incarnation() != now.incarnation()) {
-                    RebuiltPartition.of(image.configs(), id)
-                            .ifPresent(row ->
-                                    found.add(
-                                            new WentBack(
-                                                    id.partition(),
-                                                    row.endOffset(),
-                                                    row.baseEpoch())));
-                }
-            }
-            found.stream().min(Comparator.comparingLong(WentBack::endOffset)).ifPresent(all::add);
+            earlierEnds(before, after, number, restored.get(number)).stream()
+                    .min(Comparator.comparingLong(WentBack::endOffset))
+                    .ifPresent(all::add);
         }
         return all;
+    }
+
+    /// @param restored where the cut of this generation has ended the partition
+    private List<WentBack> earlierEnds(
+            Mount before, Mount after, int number, @Nullable WentBack restored) {
+        ShardId old = before.places().get(number).shard();
+        ShardId now = after.places().get(number).shard();
+        if (old == null) {
+            return List.of();
+        }
+        if (now == null) {
+            return List.of(new WentBack(number, 0, 0));
+        }
+        PartitionId id = new PartitionId(after.row().topicId(), number);
+        List<WentBack> found = new ArrayList<>();
+        if (old.generation() != now.generation() && restored != null) {
+            found.add(restored);
+        }
+        if (!id.topicId().equals(before.row().topicId())) {
+            RestoredRow.of(image.configs(), id)
+                    .ifPresent(row ->
+                            found.add(new WentBack(number, row.endOffset(), row.baseEpoch())));
+        }
+        if (old.generation() == now.generation()
+                && old.shard() == now.shard()
+                && old.incarnation() != now.incarnation()) {
+            RebuiltPartition.of(image.configs(), id)
+                    .ifPresent(row ->
+                            found.add(new WentBack(number, row.endOffset(), row.baseEpoch())));
+        }
+        return found;
     }
 
     private MountPlace place(

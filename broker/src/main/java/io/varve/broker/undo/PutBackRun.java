@@ -106,38 +106,43 @@ final class PutBackRun {
     private boolean putBack(Front front, Set<Uuid> compacted) {
         Borrower partition = front.borrower();
         for (SegmentRun rows : front.rows().split(ROWS_AT_ONCE).reversed()) {
-            String why;
+            PutBacks.Outcome outcome;
             try {
-                why =
-                        switch (patiently(
+                outcome =
+                        patiently(
                                 partition,
-                                new ManifestDelta.PutBack(rows, epochsOf(rows, front.epochs())))) {
-                            case DONE -> null;
-                            case BUSY -> "its leader stays busy; run it again";
-                            case MOVED -> "more records were deleted meanwhile; run it again";
-                            case COMPACTED ->
-                                    compacted.contains(partition.id().topicId())
-                                            ? ""
-                                            : "compaction went through the records after them, so deleted keys could come back; restore them with --as NEW";
-                        };
+                                new ManifestDelta.PutBack(rows, epochsOf(rows, front.epochs())));
             } catch (IOException e) {
-                why = e.getMessage() + "; run it again";
+                return failed(partition, e.getMessage() + "; run it again");
             }
-            if (why != null) {
-                if (!why.isEmpty()) {
-                    problems.add(
-                            "records were not put back: topic="
-                                    + partition.topicName()
-                                    + ", partition="
-                                    + partition.id().partition()
-                                    + ", "
-                                    + why);
+            switch (outcome) {
+                case DONE -> offsets.merge(partition.id(), Front.withRecords(rows), Long::sum);
+                case BUSY -> {
+                    return failed(partition, "its leader stays busy; run it again");
                 }
-                return false;
+                case MOVED -> {
+                    return failed(partition, "more records were deleted meanwhile; run it again");
+                }
+                case COMPACTED -> {
+                    return !compacted.contains(partition.id().topicId())
+                            && failed(
+                                    partition,
+                                    "compaction went through the records after them, so deleted keys could come back; restore them with --as NEW");
+                }
             }
-            offsets.merge(partition.id(), rows.endOffset() - rows.baseOffset(), Long::sum);
         }
         return true;
+    }
+
+    private boolean failed(Borrower partition, String why) {
+        problems.add(
+                "records were not put back: topic="
+                        + partition.topicName()
+                        + ", partition="
+                        + partition.id().partition()
+                        + ", "
+                        + why);
+        return false;
     }
 
     private static List<EpochStart> epochsOf(SegmentRun rows, List<EpochStart> all) {
@@ -182,7 +187,7 @@ final class PutBackRun {
         }
     }
 
-    /// By how much a partition's log start has gone back.
+    /// How many offsets of a partition can be read again.
     long offsets(PartitionId id) {
         return offsets.getOrDefault(id, 0L);
     }

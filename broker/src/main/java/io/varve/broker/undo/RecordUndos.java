@@ -52,8 +52,8 @@ public final class RecordUndos {
     private static final Duration TICK_LIMIT = Duration.ofSeconds(30);
     private static final Duration TURN_LIMIT = Duration.ofMinutes(5);
 
-    /// A plan may take one of so many parts of the heap: about what the memory budget leaves.
-    private static final int HEAP_PARTS = 3;
+    /// A plan may take about what the memory budget leaves.
+    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory() / 3;
 
     /// A deletion reaches the bucket within seconds.
     private static final Duration SETTLED = Duration.ofDays(1);
@@ -133,22 +133,25 @@ public final class RecordUndos {
         }
     }
 
-    private ObjectStore metered() {
-        long heapBytes = Runtime.getRuntime().maxMemory() / HEAP_PARTS;
-        return new PlanMeter(new ReadOnce(store, heapBytes / 8), heapBytes - heapBytes / 8);
+    private ObjectStore readOnce() {
+        return new ReadOnce(store, HEAP_BYTES / 8);
     }
 
-    private UndoReport.Cut cut(UndoRequest.When when)
+    private static ObjectStore metered(ObjectStore bucket) {
+        return new PlanMeter(bucket, HEAP_BYTES - HEAP_BYTES / 8);
+    }
+
+    private static UndoReport.Cut cut(TickFinder finder, UndoRequest.When when)
             throws RecoveryException, ObjectStoreException {
-        TickFinder finder = new TickFinder(store);
         Moment.Exact tick = finder.find(when.moment());
         return new UndoReport.Cut(finder.timeMsOf(tick), tick.generation(), tick.metadataEnd());
     }
 
     /// @throws RecoveryException also when it is not after `from`
-    private UndoReport.Cut cutAfter(UndoReport.Cut from, UndoRequest.When when)
+    private static UndoReport.Cut cutAfter(
+            TickFinder finder, UndoReport.Cut from, UndoRequest.When when)
             throws RecoveryException, ObjectStoreException {
-        UndoReport.Cut until = cut(when);
+        UndoReport.Cut until = cut(finder, when);
         if (until.timeMs() <= from.timeMs()) {
             throw new RecoveryException(
                     "no cut lies between the two times: the first means "
@@ -176,11 +179,16 @@ public final class RecordUndos {
 
     private UndoReport putBack(UndoRequest request, List<TopicImage> topics, boolean runs)
             throws RecoveryException, IOException {
-        UndoReport.Cut from = cut(request.from());
+        ObjectStore bucket = readOnce();
+        TickFinder finder = new TickFinder(bucket);
+        UndoReport.Cut from = cut(finder, request.from());
         UndoRequest.When end = request.until();
         UndoReport.Cut until =
-                end == null ? null : end.equals(request.from()) ? from : cutAfter(from, end);
-        PutBackPlan plan = PutBackPlan.of(metered(), from.tick(), ids(topics), clock.millis());
+                end == null
+                        ? null
+                        : end.equals(request.from()) ? from : cutAfter(finder, from, end);
+        PutBackPlan plan =
+                PutBackPlan.of(metered(bucket), from.tick(), ids(topics), clock.millis());
         PutBackRun run = new PutBackRun(store, calls, clock);
         if (runs) {
             run.run(
@@ -234,17 +242,19 @@ public final class RecordUndos {
                                                 .mapToLong(front ->
                                                         runs
                                                                 ? run.offsets(front.borrower().id())
-                                                                : front.offsets())))
+                                                                : Front.withRecords(front.rows()))))
                         .toList();
         return new UndoReport(request.kind(), from, until, rows, notes, problems);
     }
 
     private UndoReport leaveOut(UndoRequest request, List<TopicImage> topics, boolean runs)
             throws RecoveryException, IOException {
-        UndoReport.Cut from = cut(request.from());
-        UndoReport.Cut until = cutAfter(from, Objects.requireNonNull(request.until()));
+        ObjectStore bucket = readOnce();
+        TickFinder finder = new TickFinder(bucket);
+        UndoReport.Cut from = cut(finder, request.from());
+        UndoReport.Cut until = cutAfter(finder, from, Objects.requireNonNull(request.until()));
         List<HiddenStretch> stretches =
-                StretchPlan.of(metered(), from.tick(), until.tick(), ids(topics));
+                StretchPlan.of(metered(bucket), from.tick(), until.tick(), ids(topics));
         for (TopicImage topic : topics) {
             if (stretches.stream().noneMatch(stretch -> stretch.topicId().equals(topic.id()))
                     && RestoredRow.of(metadata.image().configs(), new PartitionId(topic.id(), 0))
@@ -306,7 +316,7 @@ public final class RecordUndos {
         UndoReport.Cut from = null;
         List<String> notes = new ArrayList<>();
         try {
-            from = cut(request.from());
+            from = cut(new TickFinder(store), request.from());
         } catch (RecoveryException _) {
             topics.stream()
                     .filter(topic -> policies.policy(topic.name()).compact())

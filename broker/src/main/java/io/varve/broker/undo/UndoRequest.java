@@ -37,7 +37,7 @@ public record UndoRequest(Kind kind, List<String> topics, When from, @Nullable W
 
         Moment.Past moment() {
             return point != null
-                    ? new Moment.Point(point)
+                    ? Moment.named(point)
                     : new Moment.At(Instant.ofEpochMilli(Objects.requireNonNull(atMs)));
         }
     }

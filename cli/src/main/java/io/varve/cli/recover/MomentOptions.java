@@ -14,7 +14,7 @@ public final class MomentOptions {
     @Option(
             names = "--at",
             description =
-                    "go back to this time: 2026-03-01T14:02:00Z, 14:02, '20m ago', or epoch milliseconds",
+                    "go back to this time: 2026-03-01T14:02:00Z, 14:02, '20m ago', epoch milliseconds, or a CUT of recover list",
             paramLabel = "TIME")
     private @Nullable String at;
 
@@ -39,10 +39,13 @@ public final class MomentOptions {
             throw new CommandFailure("--at and --point name two moments: give one of them");
         }
         if (point != null) {
-            return new Moment.Point(point.strip());
+            return Moment.named(point);
         }
         if (at == null) {
             return Moment.NEWEST_TICK;
+        }
+        if (Moment.Before.named(at).isPresent()) {
+            return Moment.named(at);
         }
         try {
             return new Moment.At(TimeText.parse(at, now, ZoneId.systemDefault()));

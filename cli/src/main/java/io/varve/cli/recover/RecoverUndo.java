@@ -180,7 +180,7 @@ final class RecoverUndo implements Callable<Integer> {
                         : "only a restore reverses this, and it leaves out what was written later: varve recover run --topic "
                                 + Objects.requireNonNullElse(event.topic(), "NAME")
                                 + " --at "
-                                + event.at()
+                                + event.wayBack()
                                 + ", with --as NEW for a topic beside it, or with --in-place");
     }
 

@@ -347,7 +347,7 @@ final class Rehearsal {
                 Instant.now().toString(),
                 order.level(),
                 order.moment() instanceof Moment.At(Instant time) ? time.toString() : null,
-                order.moment() instanceof Moment.Point(String name) ? name : null,
+                Moment.nameOf(order.moment()).orElse(null),
                 planned.flatMap(RecoveryPlan::restoredUntil).map(Instant::toString).orElse(null),
                 Rpo.of(
                         loss,

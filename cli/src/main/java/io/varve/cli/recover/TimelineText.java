@@ -33,7 +33,7 @@ record TimelineText(TimelineView view) {
         parts.add(
                 (view.events().isEmpty()
                                 ? "no events\n"
-                                : "what happened; varve recover undo ID reverses one event, and the value under BEFORE goes back to just before it, as --at or --as-of:\n"
+                                : "what happened; varve recover undo ID reverses one event, and the value under BEFORE goes back to just before it, as --at or --as-of. So does --at CUT, also when a clock was wrong:\n"
                                         + eventTable(zone))
                         + (view.moreEvents() == 0
                                 ? ""
@@ -88,7 +88,7 @@ record TimelineText(TimelineView view) {
     }
 
     private Table eventTable(ZoneId zone) {
-        Table table = new Table("TIME", "EVENT", "OF", "ID", "BEFORE", "WHAT");
+        Table table = new Table("TIME", "EVENT", "OF", "ID", "BEFORE", "CUT", "WHAT");
         for (TimelineView.Row event : view.events()) {
             String until =
                     event.lastTime().equals(event.time())
@@ -106,6 +106,7 @@ record TimelineText(TimelineView view) {
                             event.group(), Objects.requireNonNullElse(event.topic(), "-")),
                     event.id(),
                     Objects.requireNonNullElse(event.at(), "not in the window"),
+                    Objects.requireNonNullElse(event.cut(), "-"),
                     event.what() + until);
         }
         return table;

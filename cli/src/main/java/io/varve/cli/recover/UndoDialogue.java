@@ -18,6 +18,7 @@ import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.TimeText;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.snapshot.Lineage;
+import io.varve.recovery.snapshot.Moment;
 import java.time.Instant;
 import java.time.ZoneId;
 
@@ -26,9 +27,9 @@ record UndoDialogue(
         Output output, BucketAccess bucket, ClusterAccess cluster, Confirmation confirmation) {
     /// @return the exit code
     int undo(UndoRequest request) throws CommandFailure {
-        requireSameCluster();
         RecordUndo undo = new RecordUndo(cluster, request);
         try (ObjectStore store = bucket.open()) {
+            requireRunning(clusterIn(store));
             if (!confirmation.unasked()) {
                 RecordUndo.Result plan = undo.counted(undo.plan(), store);
                 explain(plan.report());
@@ -69,13 +70,24 @@ record UndoDialogue(
         return TimeText.show(Instant.ofEpochMilli(cut.timeMs()), ZoneId.systemDefault());
     }
 
+    private String clusterIn(ObjectStore store) throws CommandFailure, RecoveryException {
+        try {
+            return Lineage.read(store).identity().clusterId();
+        } catch (ObjectStoreException e) {
+            throw bucket.failure("cannot read the bucket", e);
+        }
+    }
+
     void requireSameCluster() throws CommandFailure {
-        String running =
-                cluster.brokers().getFirst().get("/api/v1/cluster", ClusterInfo.class).clusterId();
-        String named =
+        requireRunning(
                 bucket.read(
                         "cannot read the bucket",
-                        store -> Lineage.read(store).identity().clusterId());
+                        store -> Lineage.read(store).identity().clusterId()));
+    }
+
+    private void requireRunning(String named) throws CommandFailure {
+        String running =
+                cluster.brokers().getFirst().get("/api/v1/cluster", ClusterInfo.class).clusterId();
         if (!running.equals(named)) {
             throw new CommandFailure(
                     "the bucket is of cluster "
@@ -90,6 +102,9 @@ record UndoDialogue(
 
     /// @param option for the message
     static UndoRequest.When time(String option, String text, Instant now) throws CommandFailure {
+        if (Moment.Before.named(text).isPresent()) {
+            return new UndoRequest.When(null, text.strip());
+        }
         try {
             return UndoRequest.When.at(
                     TimeText.parse(text, now, ZoneId.systemDefault()).toEpochMilli());

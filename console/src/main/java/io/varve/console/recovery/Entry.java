@@ -161,7 +161,9 @@ public record Entry(
         return event.at() == null
                 ? null
                 : Show.link(
-                        subject(event, Event.Kind.of(event.kind()), hasBroker), "at", event.at());
+                        subject(event, Event.Kind.of(event.kind()), hasBroker),
+                        "at",
+                        event.wayBack());
     }
 
     private static String subject(TimelineView.Row event, Event.Kind kind, boolean hasBroker) {

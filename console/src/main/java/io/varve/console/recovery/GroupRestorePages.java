@@ -12,6 +12,8 @@ import io.varve.console.site.Job;
 import io.varve.console.site.Show;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
+import io.varve.recovery.snapshot.Moment;
+import io.varve.recovery.snapshot.TickFinder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -148,8 +150,13 @@ public final class GroupRestorePages {
                                         })));
     }
 
-    private static Instant timeOf(When when, Visit visit)
-            throws CommandFailure, InterruptedException {
+    private Instant timeOf(When when, Visit visit) throws CommandFailure, InterruptedException {
+        if (when.moment() instanceof Moment.Before cut) {
+            return reads.alone(() -> {
+                TickFinder finder = new TickFinder(reads.forOutlines());
+                return Instant.ofEpochMilli(finder.timeMsOf(finder.find(cut)));
+            });
+        }
         if (when.point() == null) {
             return Optional.ofNullable(when.at())
                     .orElseThrow(() -> new CommandFailure("no moment is named; give at or point"));

@@ -27,6 +27,9 @@ public record When(@Nullable Instant at, @Nullable String point) {
         if (at != null && point != null) {
             throw new CommandFailure("at and point name two moments; give one of them");
         }
+        if (at != null && Moment.Before.named(at).isPresent()) {
+            return new When(null, at.strip());
+        }
         return new When(at == null ? null : time(at, site), point);
     }
 
@@ -45,7 +48,7 @@ public record When(@Nullable Instant at, @Nullable String point) {
 
     Moment moment() {
         if (point != null) {
-            return new Moment.Point(point);
+            return Moment.named(point);
         }
         return at == null ? Moment.NEWEST_TICK : new Moment.At(at);
     }
@@ -57,7 +60,7 @@ public record When(@Nullable Instant at, @Nullable String point) {
 
     public String text() {
         if (point != null) {
-            return "restore point " + point;
+            return (moment() instanceof Moment.Point ? "restore point " : "the cut ") + point;
         }
         return at == null ? "the newest state" : Show.time(at);
     }

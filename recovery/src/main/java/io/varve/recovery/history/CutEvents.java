@@ -6,9 +6,11 @@ import io.varve.manifest.PartitionId;
 import io.varve.manifest.ShardId;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.key.ObjectName;
+import io.varve.manifest.metadata.Tick;
 import io.varve.manifest.whole.WholeObjects;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.snapshot.Moment;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -51,6 +53,9 @@ final class CutEvents {
         /// When the first tick with one of the moves was complete.
         private long tickMs = Long.MAX_VALUE;
 
+        /// The offset of that tick's record in the metadata.
+        private long tickOffset = Long.MAX_VALUE;
+
         void add(StartMove move) {
             topics.add(move.topicName());
             partitions.add(move.partition());
@@ -64,6 +69,7 @@ final class CutEvents {
         void add(Joined other) {
             partitions.addAll(other.partitions);
             rough |= other.rough;
+            tickOffset = Math.min(tickOffset, other.tickOffset);
             firstMs = Math.min(firstMs, other.firstMs);
             lastMs = Math.max(lastMs, other.lastMs);
             offsets += other.offsets;
@@ -170,29 +176,28 @@ final class CutEvents {
                                         .add(moves)));
         span.readMetadata(
                 store,
-                (_, records) ->
-                        TickTimes.ticksIn(records)
-                                .forEach(tick ->
-                                        tick.ends()
-                                                .forEach((shard, end) -> {
-                                                    Map<Long, List<Joined>> passed =
-                                                            waiting.getOrDefault(
-                                                                            shard, new TreeMap<>())
-                                                                    .headMap(end);
-                                                    passed.values().stream()
-                                                            .flatMap(List::stream)
-                                                            .forEach(moves ->
-                                                                    moves.tickMs =
-                                                                            Math.min(
-                                                                                    moves.tickMs,
-                                                                                    tick.timeMs()
-                                                                                            + tick
-                                                                                                    .tookMs()));
-                                                    passed.clear();
-                                                })));
+                (offset, _, records) ->
+                        TickTimes.ticksIn(records).forEach(tick -> pass(waiting, tick, offset)));
     }
 
-    private static Event event(Key key, Joined moves) {
+    private static void pass(
+            Map<ShardId, NavigableMap<Long, List<Joined>>> waiting, Tick tick, long offset) {
+        tick.ends()
+                .forEach((shard, end) -> {
+                    Map<Long, List<Joined>> passed =
+                            waiting.getOrDefault(shard, new TreeMap<>()).headMap(end);
+                    passed.values().stream()
+                            .flatMap(List::stream)
+                            .forEach(moves -> {
+                                moves.tickMs =
+                                        Math.min(moves.tickMs, tick.timeMs() + tick.tookMs());
+                                moves.tickOffset = Math.min(moves.tickOffset, offset);
+                            });
+                    passed.clear();
+                });
+    }
+
+    private Event event(Key key, Joined moves) {
         String what =
                 "offsets="
                         + moves.offsets
@@ -220,6 +225,13 @@ final class CutEvents {
                 1,
                 Instant.ofEpochMilli(moves.lastMs),
                 moves.offsets,
-                Instant.ofEpochMilli(Math.min(moves.firstMs, moves.tickMs) - 1));
+                Instant.ofEpochMilli(Math.min(moves.firstMs, moves.tickMs) - 1),
+                span.last()
+                        .metadataPartition()
+                        .map(log ->
+                                new Moment.Before(
+                                        span.generation(),
+                                        Math.min(moves.tickOffset, log.endOffset())))
+                        .orElse(null));
     }
 }

@@ -2,9 +2,11 @@
 package io.varve.recovery.history;
 
 import io.varve.manifest.metadata.HiddenStretch;
+import io.varve.recovery.snapshot.Moment;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param count how many it stands for, the last of them at `lastTime`
 /// @param offsets how many were cut off
 /// @param before a time that restores to the state before it
+/// @param cut the tick before it, whatever the clocks say; null when only a time is known
 public record Event(
         Instant time,
         Kind kind,
@@ -36,7 +39,8 @@ public record Event(
         long count,
         Instant lastTime,
         long offsets,
-        Instant before) {
+        Instant before,
+        Moment.@Nullable Before cut) {
     private static final Pattern ID = Pattern.compile("(?i)([0-9a-z]{1,9})-[0-9a-f]{8}");
 
     /// What happened.
@@ -107,12 +111,13 @@ public record Event(
             long timeMs, Kind kind, @Nullable String topic, @Nullable String group, String what) {
         Instant time = Instant.ofEpochMilli(timeMs);
         return new Event(
-                time, kind, topic, group, null, null, what, 1, time, 0, time.minusMillis(1));
+                time, kind, topic, group, null, null, what, 1, time, 0, time.minusMillis(1), null);
     }
 
     Event with(Setting changed) {
         return new Event(
-                time, kind, topic, group, changed, stretch, what, count, lastTime, offsets, before);
+                time, kind, topic, group, changed, stretch, what, count, lastTime, offsets, before,
+                cut);
     }
 
     Event with(HiddenStretch hidden) {
@@ -127,13 +132,20 @@ public record Event(
                 count,
                 lastTime,
                 hidden.offsets(),
-                before);
+                before,
+                cut);
     }
 
     Event withBefore(Instant earlier) {
         return new Event(
-                time, kind, topic, group, setting, stretch, what, count, lastTime, offsets,
-                earlier);
+                time, kind, topic, group, setting, stretch, what, count, lastTime, offsets, earlier,
+                cut);
+    }
+
+    Event with(Moment.Before tick) {
+        return new Event(
+                time, kind, topic, group, setting, stretch, what, count, lastTime, offsets, before,
+                tick);
     }
 
     /// This one and a later one together.
@@ -149,6 +161,12 @@ public record Event(
                 count + later.count,
                 Collections.max(List.of(lastTime, later.lastTime)),
                 offsets + later.offsets,
-                Collections.min(List.of(before, later.before)));
+                Collections.min(List.of(before, later.before)),
+                cut == null || later.cut == null
+                        ? null
+                        : Collections.min(
+                                List.of(cut, later.cut),
+                                Comparator.comparingInt(Moment.Before::generation)
+                                        .thenComparingLong(Moment.Before::metadataOffset)));
     }
 }

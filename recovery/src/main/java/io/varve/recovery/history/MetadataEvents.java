@@ -6,7 +6,9 @@ import io.varve.manifest.metadata.HiddenStretch;
 import io.varve.manifest.metadata.MountRow;
 import io.varve.manifest.metadata.RestoreWindow;
 import io.varve.manifest.metadata.RetentionLimits;
+import io.varve.recovery.snapshot.Moment;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -37,6 +39,7 @@ final class MetadataEvents {
     private static final Pattern SECRET = Pattern.compile(".*(password|secret|jaas|\\.key$).*");
 
     private final Events events;
+    private final List<Event> batch = new ArrayList<>();
     private final Map<ConfigResource, Map<String, String>> configs = new HashMap<>();
     private final Map<Uuid, String> names = new HashMap<>();
     private final Map<Uuid, NavigableMap<Long, Map<String, String>>> retention = new HashMap<>();
@@ -71,7 +74,13 @@ final class MetadataEvents {
     }
 
     /// Takes what the controller has written in one batch.
-    void take(long timeMs, List<ApiMessage> records) {
+    void take(Moment.Before cut, long timeMs, List<ApiMessage> records) {
+        find(timeMs, records);
+        batch.forEach(event -> events.add(event.with(cut)));
+        batch.clear();
+    }
+
+    private void find(long timeMs, List<ApiMessage> records) {
         Map<Uuid, String> created = new LinkedHashMap<>();
         Map<Uuid, Integer> partitions = new LinkedHashMap<>();
         Set<String> comingOrGoing = new HashSet<>();
@@ -100,7 +109,7 @@ final class MetadataEvents {
                 .forEach(stretch -> add(timeMs, stretch));
         created.forEach((id, name) -> {
             noteRetention(id, name, 0);
-            events.add(
+            batch.add(
                     Event.at(
                             timeMs,
                             Event.Kind.TOPIC_CREATED,
@@ -110,7 +119,7 @@ final class MetadataEvents {
         });
         partitions.keySet().removeAll(created.keySet());
         partitions.forEach((id, more) ->
-                events.add(
+                batch.add(
                         Event.at(
                                 timeMs,
                                 Event.Kind.TOPIC_GROWN,
@@ -149,7 +158,7 @@ final class MetadataEvents {
                         + Instant.ofEpochMilli(stretch.times().fromMs())
                         + " until "
                         + Instant.ofEpochMilli(stretch.times().untilMs());
-        events.add(
+        batch.add(
                 Event.at(
                                 timeMs,
                                 Event.Kind.RECORDS_LEFT_OUT,
@@ -163,7 +172,7 @@ final class MetadataEvents {
         String name = Objects.requireNonNullElse(names.remove(id), id.toString());
         configs.remove(new ConfigResource(ConfigResource.Type.TOPIC, name));
         partitionCounts.remove(id);
-        events.add(Event.at(timeMs, Event.Kind.TOPIC_DELETED, name, null, "id=" + id));
+        batch.add(Event.at(timeMs, Event.Kind.TOPIC_DELETED, name, null, "id=" + id));
         return name;
     }
 
@@ -211,7 +220,7 @@ final class MetadataEvents {
                     case BROKER -> name.isEmpty() ? "all brokers, " : "broker " + name + ", ";
                     default -> type.name().toLowerCase(Locale.ROOT) + " " + name + ", ";
                 };
-        events.add(
+        batch.add(
                 Event.at(
                                 timeMs,
                                 Event.Kind.SETTING_CHANGED,

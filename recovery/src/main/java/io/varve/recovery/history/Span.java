@@ -51,7 +51,7 @@ record Span(BucketSnapshot first, BucketSnapshot last) {
 
     /// Takes the records of one batch of the metadata.
     interface MetadataSink {
-        void take(long timeMs, List<ApiMessage> records);
+        void take(long offset, long timeMs, List<ApiMessage> records);
     }
 
     /// Gives the metadata's changes within the span.
@@ -72,7 +72,7 @@ record Span(BucketSnapshot first, BucketSnapshot last) {
                                             records.add(
                                                     MetadataRecords.deserialize(record.value())
                                                             .message()));
-                            sink.take(batch.maxTimestampMs(), records);
+                            sink.take(batch.baseOffset(), batch.maxTimestampMs(), records);
                         }
                         return true;
                     });

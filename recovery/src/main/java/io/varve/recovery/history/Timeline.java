@@ -15,8 +15,8 @@ import io.varve.recovery.snapshot.BucketSnapshot;
 import io.varve.recovery.snapshot.Lineage;
 import io.varve.recovery.snapshot.Moment;
 import io.varve.recovery.snapshot.RestorableTimes;
+import io.varve.recovery.snapshot.StoreWitness;
 import io.varve.recovery.snapshot.TickFinder;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -52,8 +52,6 @@ public record Timeline(
         List<String> notes) {
     /// Partitions of `__consumer_offsets` that are read at once.
     private static final int OFFSETS_AT_ONCE = 8;
-
-    private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(30);
 
     /// Which events are wanted.
     ///
@@ -203,19 +201,19 @@ public record Timeline(
             // To the end: a tick's record comes later than its time.
             span.readMetadata(
                     store,
-                    (timeMs, records) -> {
+                    (offset, timeMs, records) -> {
                         ticks.take(records);
                         long beforeMs = lastMs.getAndSet(timeMs);
-                        if (beforeMs - timeMs > CLOCK_SKEW_MAX.toMillis()) {
+                        if (beforeMs - timeMs > StoreWitness.SKEW_MAX.toMillis()) {
                             events.note(
                                     "the controller's clock went back from "
                                             + Instant.ofEpochMilli(beforeMs)
                                             + " to "
                                             + Instant.ofEpochMilli(timeMs)
-                                            + ", so the times of events around it may be wrong; check the plan before you go back to one");
+                                            + ", so the times of events around it may be wrong; go back to one by its cut, not by its time");
                         }
                         if (!Instant.ofEpochMilli(timeMs).isAfter(events.query().until())) {
-                            metadata.take(timeMs, records);
+                            metadata.take(new Moment.Before(generation, offset), timeMs, records);
                         }
                     });
             new CutEvents(store, span, metadata, events).read();

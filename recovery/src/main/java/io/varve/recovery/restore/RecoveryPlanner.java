@@ -135,7 +135,7 @@ public final class RecoveryPlanner {
                             BucketSnapshot.newest(store, survey, newest.ignoreTicks()),
                             Optional.empty(),
                             offsetGap);
-            case Moment.At _, Moment.Point _ ->
+            case Moment.At _, Moment.Point _, Moment.Before _ ->
                     make(
                             store,
                             survey,

@@ -29,6 +29,41 @@ public sealed interface Moment {
     /// The tick of a restore point.
     record Point(String name) implements Past {}
 
+    /// The newest tick before a record of the metadata. No clock has a part in finding it, so the
+    /// time line names the way back from an event by it.
+    record Before(int generation, long metadataOffset) implements Past {
+        private static final Pattern NAME = Pattern.compile("@([1-9]\\d{0,8})\\.(\\d{1,18})");
+
+        /// No restore point can have such a name, so it goes wherever the name of one goes.
+        public String name() {
+            return "@" + generation + "." + metadataOffset;
+        }
+
+        public static Optional<Before> named(String text) {
+            Matcher parts = NAME.matcher(text.strip());
+            return parts.matches()
+                    ? Optional.of(
+                            new Before(
+                                    Integer.parseInt(parts.group(1)),
+                                    Long.parseLong(parts.group(2))))
+                    : Optional.empty();
+        }
+    }
+
+    /// A restore point, or a [Before].
+    static Past named(String name) {
+        return Before.named(name).map(Past.class::cast).orElseGet(() -> new Point(name.strip()));
+    }
+
+    /// The name that [#named] takes; empty for a moment that has none.
+    static Optional<String> nameOf(Moment moment) {
+        return switch (moment) {
+            case Point point -> Optional.of(point.name());
+            case Before before -> Optional.of(before.name());
+            case Newest _, At _, Place _ -> Optional.empty();
+        };
+    }
+
     /// A moment that needs no search. The claim of a restore names it.
     sealed interface Place extends Past {
         int generation();

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// stored before it happens, so a time after the store's came from a clock that was ahead. The
 /// store counts only if another clock has agreed with it: a broker's at its last sign of life, or
 /// that of the generation's claim. Owner: the caller's thread.
-final class StoreWitness {
+public final class StoreWitness {
     /// Clocks that differ by less are not told apart.
-    static final Duration SKEW_MAX = Duration.ofSeconds(30);
+    public static final Duration SKEW_MAX = Duration.ofSeconds(30);
 
     private final ObjectStore store;
     private final int generation;

@@ -47,6 +47,7 @@ public final class TickFinder {
             case Moment.End end -> lastOf(end.generation());
             case Moment.At(Instant time) -> at(time);
             case Moment.Point(String name) -> point(name);
+            case Moment.Before record -> before(record);
         };
     }
 
@@ -127,6 +128,26 @@ public final class TickFinder {
             }
         }
         throw refused("the bucket has no tick as old as this time", time, "");
+    }
+
+    private Moment.Exact before(Moment.Before record)
+            throws ObjectStoreException, RecoveryException {
+        Lineage lineage = Lineage.read(store);
+        List<Integer> lived = lineage.lived(store);
+        Optional<RestorableTimes> times = window(lineage, lived);
+        Optional<TickLog.Found> meant =
+                times.isPresent() && lived.contains(record.generation())
+                        ? log(lineage, record.generation())
+                                .beforeOffset(record.metadataOffset(), times.get().from())
+                        : Optional.empty();
+        if (meant.isEmpty()) {
+            throw new RecoveryException(
+                    "the restore window has no such cut: cut="
+                            + record.name()
+                            + "; `varve recover list` shows what can be restored");
+        }
+        found.put(meant.get().place(), meant.get().tick());
+        return meant.get().place();
     }
 
     private RecoveryException refused(String fact, Instant time, String values)

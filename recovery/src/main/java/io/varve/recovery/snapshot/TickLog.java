@@ -15,6 +15,7 @@ import io.varve.manifest.pack.PackFacts;
 import io.varve.manifest.pack.PackIndex;
 import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.pack.PackTails;
+import io.varve.manifest.state.PartitionState;
 import io.varve.manifest.whole.WholeObjects;
 import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
@@ -57,7 +58,9 @@ final class TickLog {
     /// @param completeAt the time of the newest metadata that belongs to it
     /// @param changedAt the latest time at which any of that metadata, apart from the tick itself,
     ///   can have changed
-    record Found(Moment.Exact place, Tick tick, Instant completeAt, Instant changedAt) {}
+    /// @param endOffset of the metadata that belongs to it
+    record Found(
+            Moment.Exact place, Tick tick, Instant completeAt, Instant changedAt, long endOffset) {}
 
     /// Times that the controller's clock has shown twice.
     record Twice(Instant from, Instant until) {}
@@ -67,12 +70,14 @@ final class TickLog {
     /// @param inherited the tick that the checkpoint has
     /// @param ticks those of the journals, as far as they follow on each other
     /// @param reached the time of the last change that was read
+    /// @param endOffset of the metadata that was read
     /// @param whole whether the journals reach the next checkpoint, or the end of the log
     record Stretch(
             Optional<Found> inherited,
             List<Found> ticks,
             List<Twice> twice,
             Instant reached,
+            long endOffset,
             boolean whole,
             MetadataImage image) {
         Optional<Found> last() {
@@ -177,8 +182,46 @@ final class TickLog {
                 stretch.ticks().stream()
                         .filter(found -> !found.completeAt().isAfter(time))
                         .reduce((_, later) -> later);
-        if (own.isPresent() || stretch.inherited().isEmpty() || at == 0) {
-            return own.or(stretch::inherited);
+        return own.isPresent() ? own : inherited(stretch, at);
+    }
+
+    /// The newest tick that has no metadata from an offset on.
+    ///
+    /// @return empty when the log does not reach the offset, or the tick left the window before
+    ///   `windowFrom`
+    Optional<Found> beforeOffset(long offset, Instant windowFrom) throws ObjectStoreException {
+        int at = newestStart(checkpoint -> endOffsetOf(checkpoint) <= offset);
+        if (at < 0) {
+            return Optional.empty();
+        }
+        Stretch stretch = stretch(at);
+        Instant replacedAt =
+                stretch.ticks().stream()
+                        .filter(found -> found.endOffset() > offset)
+                        .map(Found::completeAt)
+                        .findFirst()
+                        .orElse(at + 1 < starts.size() ? timeOf(checkpoint(at + 1)) : Instant.MAX);
+        if (stretch.endOffset() < offset || replacedAt.isBefore(windowFrom)) {
+            return Optional.empty();
+        }
+        Optional<Found> own =
+                stretch.ticks().stream()
+                        .filter(found -> found.endOffset() <= offset)
+                        .reduce((_, later) -> later);
+        return own.isPresent() ? own : inherited(stretch, at);
+    }
+
+    private static long endOffsetOf(Optional<ShardCheckpoint> checkpoint) {
+        return checkpoint.stream()
+                .flatMap(found -> found.partitions().stream())
+                .mapToLong(PartitionState::highWatermark)
+                .max()
+                .orElse(0);
+    }
+
+    private Optional<Found> inherited(Stretch stretch, int at) throws ObjectStoreException {
+        if (stretch.inherited().isEmpty() || at == 0) {
+            return stretch.inherited();
         }
         // The checkpoint may have changes that came after its tick; the tick's own journal has
         // none.
@@ -249,11 +292,19 @@ final class TickLog {
 
     /// @return a position in `starts`, or -1
     private int newestStartBefore(Instant time) throws ObjectStoreException {
+        return newestStart(checkpoint -> !timeOf(checkpoint).isAfter(time));
+    }
+
+    private interface CheckpointTest {
+        boolean passes(Optional<ShardCheckpoint> checkpoint) throws ObjectStoreException;
+    }
+
+    private int newestStart(CheckpointTest early) throws ObjectStoreException {
         int low = -1;
         int high = starts.size() - 1;
         while (low < high) {
             int middle = (low + high + 1) / 2;
-            if (timeOf(checkpoint(middle)).isAfter(time)) {
+            if (!early.passes(checkpoint(middle))) {
                 high = middle - 1;
             } else {
                 low = middle;
@@ -304,7 +355,8 @@ final class TickLog {
         long index = checkpoint.map(ShardCheckpoint::endIndex).orElse(0L);
         long until = at + 1 < starts.size() ? starts.get(at + 1) : Long.MAX_VALUE;
         Instant reached = timeOf(checkpoint);
-        Optional<Found> inherited = found(fold.image(), index, reached, reached);
+        long endOffset = endOffsetOf(checkpoint);
+        Optional<Found> inherited = found(fold.image(), index, reached, reached, endOffset);
         Optional<Tick> known = inherited.map(Found::tick);
         Instant stored = storedAt.getOrDefault(index, Instant.EPOCH);
         List<Twice> twice = new ArrayList<>();
@@ -313,7 +365,8 @@ final class TickLog {
         for (Optional<Changes> read :
                 ParallelReads.map(ParallelReads.ALL_CONNECTIONS, journals, this::read)) {
             if (read.isEmpty() || read.get().facts().firstIndex() != index) {
-                return new Stretch(inherited, ticks, twice, reached, false, fold.image());
+                return new Stretch(
+                        inherited, ticks, twice, reached, endOffset, false, fold.image());
             }
             read.get()
                     .batches()
@@ -321,6 +374,7 @@ final class TickLog {
                         var _ = fold.replay(batches);
                     });
             index = read.get().facts().endIndex();
+            endOffset = Math.max(endOffset, read.get().endOffset());
             Instant changedAt =
                     read.get().records() == 1
                             ? reached
@@ -345,7 +399,7 @@ final class TickLog {
                 reached = own;
             }
             stored = read.get().storedAt();
-            Optional<Found> found = found(fold.image(), index, reached, changedAt);
+            Optional<Found> found = found(fold.image(), index, reached, changedAt, endOffset);
             if (!found.map(Found::tick).equals(known)) {
                 found.ifPresent(ticks::add);
                 known = found.map(Found::tick);
@@ -356,23 +410,33 @@ final class TickLog {
                 ticks,
                 twice,
                 reached,
+                endOffset,
                 until == Long.MAX_VALUE || index == until,
                 fold.image());
     }
 
     private Optional<Found> found(
-            MetadataImage image, long endIndex, Instant completeAt, Instant changedAt) {
+            MetadataImage image,
+            long endIndex,
+            Instant completeAt,
+            Instant changedAt,
+            long endOffset) {
         return Tick.of(image.configs())
                 .map(tick ->
                         new Found(
                                 new Moment.Exact(shard.generation(), endIndex),
                                 tick,
                                 completeAt,
-                                changedAt));
+                                changedAt,
+                                endOffset));
     }
 
     private record Changes(
-            PackFacts facts, List<ByteBuffer> batches, long records, Instant storedAt) {}
+            PackFacts facts,
+            List<ByteBuffer> batches,
+            long records,
+            long endOffset,
+            Instant storedAt) {}
 
     /// @return empty when it is gone, damaged or another one
     private Optional<Changes> read(ObjectInfo journal) throws ObjectStoreException {
@@ -392,6 +456,10 @@ final class TickLog {
                                     index.sections().stream()
                                             .mapToLong(PackSection::recordCount)
                                             .sum(),
+                                    index.sections().stream()
+                                            .mapToLong(PackSection::endOffset)
+                                            .max()
+                                            .orElse(0),
                                     journal.lastModified()))
                     .filter(read ->
                             read.facts().clusterId().equals(clusterId)

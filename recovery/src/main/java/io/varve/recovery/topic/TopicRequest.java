@@ -77,7 +77,7 @@ public record TopicRequest(
         return new TopicRequest(
                 choice,
                 moment instanceof Moment.At at ? at.time().toEpochMilli() : null,
-                moment instanceof Moment.Point named ? named.name() : null,
+                Moment.nameOf(moment).orElse(null),
                 naming,
                 withGroups,
                 offsetGap);
@@ -85,7 +85,7 @@ public record TopicRequest(
 
     public Moment moment() {
         if (point != null) {
-            return new Moment.Point(point);
+            return Moment.named(point);
         }
         return atMs == null ? Moment.NEWEST_TICK : new Moment.At(Instant.ofEpochMilli(atMs));
     }

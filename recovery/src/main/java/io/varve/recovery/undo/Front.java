@@ -68,4 +68,17 @@ public record Front(Borrower borrower, List<EpochStart> epochs, long missing) {
     public long offsets() {
         return rows().endOffset() - rows().baseOffset();
     }
+
+    /// How many offsets of some rows lie outside of their gaps.
+    public static long withRecords(SegmentRun rows) {
+        return rows.endOffset()
+                - rows.baseOffset()
+                - rows.gaps().stream()
+                        .mapToLong(gap ->
+                                Math.max(
+                                        0,
+                                        Math.min(gap.endOffset(), rows.endOffset())
+                                                - Math.max(gap.baseOffset(), rows.baseOffset())))
+                        .sum();
+    }
 }
