@@ -1,7 +1,7 @@
 @import java.time.*
 @import io.varve.admin.cluster.*
 @import io.varve.broker.http.AdminView.ShardState
-@import io.varve.broker.http.BrokerReport
+@import io.varve.broker.feature.status.BrokerReport
 @import io.varve.broker.security.CertificateEnd
 @import io.varve.console.brokers.BrokersPage
 @import io.varve.console.site.*

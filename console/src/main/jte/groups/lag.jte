@@ -1,4 +1,4 @@
-@import io.varve.broker.lag.Lag
+@import io.varve.broker.feature.lag.Lag
 @import io.varve.console.groups.*
 @param Lag lag
 <%-- The last three cells of a row. --%>

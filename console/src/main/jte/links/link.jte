@@ -1,4 +1,4 @@
-@import io.varve.broker.link.LinkStatus
+@import io.varve.broker.feature.link.LinkStatus
 @import io.varve.console.links.LinkPages.LinkPage
 @import io.varve.console.site.*
 @param Frame frame

@@ -1,5 +1,5 @@
 @import io.varve.admin.recovery.*
-@import io.varve.broker.http.RestoreReview
+@import io.varve.broker.feature.restore.RestoreReview
 @import io.varve.console.recovery.*
 @import io.varve.console.site.*
 @import java.util.List

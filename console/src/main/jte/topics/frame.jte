@@ -2,7 +2,7 @@
 @import io.varve.console.topics.*
 @import org.apache.kafka.common.acl.AclOperation
 @import gg.jte.Content
-@import io.varve.broker.http.TopicFiguresView.UndoTimes
+@import io.varve.broker.feature.figures.TopicFiguresView.UndoTimes
 @param Frame frame
 @param Heading heading
 @param String tab

@@ -1,4 +1,4 @@
-@import io.varve.broker.mount.MountStatus
+@import io.varve.broker.feature.mount.MountStatus
 @import io.varve.console.site.*
 @import io.varve.console.topics.*
 @param MountStatus mount

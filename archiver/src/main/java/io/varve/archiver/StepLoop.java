@@ -28,9 +28,16 @@ public final class StepLoop implements AutoCloseable, Runnable {
         void await(Semaphore wake, long ms) throws InterruptedException;
     }
 
+    /// Logs a failed step.
+    @FunctionalInterface
+    public interface AfterFailure {
+        /// @param failures in a row
+        /// @return the pause before the next step
+        long pauseMs(StepResult.Failed failed, int failures);
+    }
+
     private final Stepper stepper;
-    private final BackOff backOff;
-    private final RandomGenerator random;
+    private final AfterFailure afterFailure;
     private final Pause pause;
     private final StepRecord record;
     private final Semaphore wake = new Semaphore(0);
@@ -45,9 +52,24 @@ public final class StepLoop implements AutoCloseable, Runnable {
             RandomGenerator random,
             Pause pause,
             StepRecord record) {
+        this(
+                stepper,
+                (failed, failures) -> {
+                    LOG.warn(
+                            "{} failed: failures={}, {}",
+                            stepper.name(),
+                            failures,
+                            failed.what(),
+                            failed.error());
+                    return backOffMs(backOff, failures, random);
+                },
+                pause,
+                record);
+    }
+
+    public StepLoop(Stepper stepper, AfterFailure afterFailure, Pause pause, StepRecord record) {
         this.stepper = stepper;
-        this.backOff = backOff;
-        this.random = random;
+        this.afterFailure = afterFailure;
         this.pause = pause;
         this.record = record;
     }
@@ -74,21 +96,15 @@ public final class StepLoop implements AutoCloseable, Runnable {
             while (!closing) {
                 StepResult result = step();
                 record.took(result);
-                int failures = record.status().failures();
+
                 switch (result) {
                     case StepResult.Progressed _, StepResult.Finished _ -> {}
                     case StepResult.Idle idle -> pause.await(wake, Math.max(1, idle.forMs()));
                     case StepResult.Waiting waiting ->
                             pause.await(wake, Math.max(1, waiting.forMs()));
-                    case StepResult.Failed failed -> {
-                        LOG.warn(
-                                "{} failed: failures={}, {}",
-                                stepper.name(),
-                                failures,
-                                failed.what(),
-                                failed.error());
-                        pause.await(wake, backOffMs(backOff, failures, random));
-                    }
+                    case StepResult.Failed failed ->
+                            pause.await(
+                                    wake, afterFailure.pauseMs(failed, record.status().failures()));
                     case StepResult.Stopped stopped -> {
                         LOG.info("{} stopped: {}", stepper.name(), stopped.reason());
                         return;
@@ -134,7 +150,7 @@ public final class StepLoop implements AutoCloseable, Runnable {
     }
 
     /// @return false when the loop still runs after `ms`
-    boolean awaitEnd(long ms) throws InterruptedException {
+    public boolean awaitEnd(long ms) throws InterruptedException {
         return !started || ended.await(ms, TimeUnit.MILLISECONDS);
     }
 }

@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.varve.broker.http.RetentionRoutes;
+import io.varve.broker.feature.status.RetentionRoutes;
 import io.varve.cli.server.LoadedConfig;
 import io.varve.cli.shell.BrokerHttp;
 import io.varve.cli.shell.FreePorts;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.console;
 
-import io.varve.broker.http.BrokerAccess;
 import io.varve.broker.http.Route;
-import io.varve.broker.server.Service;
+import io.varve.broker.service.BrokerContext;
+import io.varve.broker.service.Service;
 import io.varve.console.access.AccessSection;
 import io.varve.console.brokers.Brokers;
 import io.varve.console.bucket.BucketSection;
@@ -27,7 +27,7 @@ public final class Console implements Service {
         this.routes = sections.stream().flatMap(List::stream).toList();
     }
 
-    public static Service of(BrokerAccess broker) {
+    public static Service of(BrokerContext broker) {
         Site site = Site.ofBroker(broker);
         List<List<Route>> sections = new ArrayList<>();
         // In the order of the menu.

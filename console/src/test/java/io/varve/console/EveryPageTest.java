@@ -65,7 +65,7 @@ class EveryPageTest {
                                 "0",
                                 "broker.rack",
                                 "rack" + MARKUP));
-        routes = broker.access().calls().routes();
+        routes = broker.access().asUser().routes();
         Admin admin = broker.admin();
         for (String topic : List.of("orders", HIDDEN_TOPIC, DELETED_TOPIC)) {
             broker.createTopic(topic, 1);

@@ -21,7 +21,7 @@ class OpenApiTest {
     @Test
     void theDocumentHasEveryRouteAndNoOther(@TempDir Path folder) throws Exception {
         try (ConsoleBroker broker = ConsoleBroker.start(folder, Map.of())) {
-            var document = new OpenApiDocument(broker.access().calls().routes());
+            var document = new OpenApiDocument(broker.access().asUser().routes());
             assertThat(document.routes())
                     .filteredOn(route -> route.description() == null)
                     .map(Route::path)

@@ -4,8 +4,8 @@ package io.varve.admin.bucket;
 import io.varve.admin.BrokerAnswers;
 import io.varve.admin.Cluster;
 import io.varve.admin.CommandFailure;
-import io.varve.broker.http.ArchiveRoutes;
-import io.varve.broker.http.ArchiveRoutes.LastAudit;
+import io.varve.broker.feature.archive.ArchiveRoutes;
+import io.varve.broker.feature.archive.ArchiveRoutes.LastAudit;
 
 /// The last audit, from the brokers' memory. It takes Describe on the cluster. Stateless.
 public final class LastAudits {

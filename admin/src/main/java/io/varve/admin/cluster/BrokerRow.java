@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.admin.cluster;
 
+import io.varve.broker.feature.status.BrokerReport;
+import io.varve.broker.feature.status.BrokerReport.Details;
 import io.varve.broker.http.AdminView.BrokerState;
 import io.varve.broker.http.AdminView.DiskState;
-import io.varve.broker.http.BrokerReport;
-import io.varve.broker.http.BrokerReport.Details;
 import io.varve.manifest.ShardId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.admin.cluster;
 
+import io.varve.broker.feature.status.BrokerReport.Details;
+import io.varve.broker.feature.status.BrokerReport.Protection;
 import io.varve.broker.http.AdminView.ShardStatus;
-import io.varve.broker.http.BrokerReport.Details;
-import io.varve.broker.http.BrokerReport.Protection;
 import io.varve.manifest.ShardId;
 import java.time.Duration;
 import java.time.Instant;

@@ -4,12 +4,12 @@ package io.varve.admin.cluster;
 import io.varve.admin.BrokerApi;
 import io.varve.admin.Cluster;
 import io.varve.admin.CommandFailure;
+import io.varve.broker.feature.rebuild.RebuildView.Finished;
+import io.varve.broker.feature.rebuild.RebuildView.Rebuild;
+import io.varve.broker.feature.rebuild.RebuildView.State;
 import io.varve.broker.http.AdminView.ClusterInfo;
 import io.varve.broker.http.AdminView.ClusterState;
 import io.varve.broker.http.AdminView.ShardState;
-import io.varve.broker.http.RebuildView.Finished;
-import io.varve.broker.http.RebuildView.Rebuild;
-import io.varve.broker.http.RebuildView.State;
 import java.util.ArrayList;
 import java.util.List;
 

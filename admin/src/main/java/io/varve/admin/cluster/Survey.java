@@ -3,14 +3,14 @@ package io.varve.admin.cluster;
 
 import io.varve.admin.BrokerApi;
 import io.varve.admin.CommandFailure;
+import io.varve.broker.feature.status.BrokerReport;
+import io.varve.broker.feature.status.RetentionRoutes;
 import io.varve.broker.http.AdminView.ArchiveStatus;
 import io.varve.broker.http.AdminView.ClusterInfo;
 import io.varve.broker.http.AdminView.ClusterState;
 import io.varve.broker.http.AdminView.DiskState;
 import io.varve.broker.http.AdminView.Jobs;
 import io.varve.broker.http.AdminView.ShardStatus;
-import io.varve.broker.http.BrokerReport;
-import io.varve.broker.http.RetentionRoutes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,11 +2,11 @@
 package io.varve.admin.recovery;
 
 import io.varve.admin.CommandFailure;
-import io.varve.broker.cluster.TopicRestoreJob;
-import io.varve.broker.http.RetentionRoutes;
-import io.varve.broker.http.RetentionRoutes.RetentionState;
-import io.varve.broker.http.TopicRestoreView.Outcome;
-import io.varve.broker.http.TopicRestoreView.Preview;
+import io.varve.broker.feature.restore.TopicRestoreJob;
+import io.varve.broker.feature.restore.TopicRestoreView.Outcome;
+import io.varve.broker.feature.restore.TopicRestoreView.Preview;
+import io.varve.broker.feature.status.RetentionRoutes;
+import io.varve.broker.feature.status.RetentionRoutes.RetentionState;
 import io.varve.broker.metadata.TopicToRestore;
 import io.varve.broker.metadata.TopicsToRestore;
 import io.varve.manifest.VersionTooNewException;

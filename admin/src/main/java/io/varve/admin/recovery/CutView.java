@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.admin.recovery;
 
-import io.varve.broker.http.TopicRestoreView;
+import io.varve.broker.feature.restore.TopicRestoreView;
 import io.varve.objectstore.TimeText;
 import io.varve.recovery.restore.Rewind;
 import io.varve.recovery.snapshot.Moment;

@@ -4,7 +4,7 @@ package io.varve.admin.recovery;
 import io.varve.admin.Cluster;
 import io.varve.admin.CommandFailure;
 import io.varve.admin.groups.ResetCommits;
-import io.varve.broker.http.TopicRestoreView;
+import io.varve.broker.feature.restore.TopicRestoreView;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -3,10 +3,10 @@ package io.varve.admin.recovery;
 
 import io.varve.admin.Cluster;
 import io.varve.admin.CommandFailure;
+import io.varve.broker.feature.undo.UndoReport;
+import io.varve.broker.feature.undo.UndoRequest;
+import io.varve.broker.feature.undo.UndoRoutes;
 import io.varve.broker.security.Causes;
-import io.varve.broker.undo.UndoReport;
-import io.varve.broker.undo.UndoRequest;
-import io.varve.broker.undo.UndoRoutes;
 import io.varve.manifest.metadata.HiddenStretch;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;

@@ -4,7 +4,7 @@ package io.varve.admin.recovery;
 import io.varve.admin.BrokerApi;
 import io.varve.admin.Cluster;
 import io.varve.admin.CommandFailure;
-import io.varve.broker.http.RehearsalRoutes;
+import io.varve.broker.feature.rehearsal.RehearsalRoutes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

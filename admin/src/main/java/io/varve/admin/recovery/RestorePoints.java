@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.varve.admin.BrokerApi;
 import io.varve.admin.Cluster;
 import io.varve.admin.CommandFailure;
-import io.varve.broker.http.RestorePointRoutes;
+import io.varve.broker.feature.point.RestorePointRoutes;
 import io.varve.manifest.hold.RestorePoint;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;

@@ -2,7 +2,7 @@
 package io.varve.admin.recovery;
 
 import io.varve.admin.recovery.PlanView.Found;
-import io.varve.broker.http.TopicRestoreView.Topic;
+import io.varve.broker.feature.restore.TopicRestoreView.Topic;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -3,9 +3,10 @@ package io.varve.admin.recovery;
 
 import io.varve.admin.BrokerApi;
 import io.varve.admin.CommandFailure;
-import io.varve.broker.http.TopicRestoreView;
-import io.varve.broker.http.TopicRestoreView.Outcome;
-import io.varve.broker.http.TopicRestoreView.Preview;
+import io.varve.broker.feature.restore.TopicRestoreView;
+import io.varve.broker.feature.restore.TopicRestoreView.Outcome;
+import io.varve.broker.feature.restore.TopicRestoreView.Preview;
+import io.varve.manifest.whole.Json;
 import io.varve.recovery.topic.TopicRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -46,11 +47,8 @@ interface TopicWork {
         static <T> T ask(BrokerApi broker, String path, Object request, Class<T> type)
                 throws CommandFailure {
             byte[] body =
-                    TopicRestoreView.JSON
-                            .valueToTree(request)
-                            .toString()
-                            .getBytes(StandardCharsets.UTF_8);
-            return TopicRestoreView.JSON.convertValue(broker.post(path, body), type);
+                    Json.LENIENT.valueToTree(request).toString().getBytes(StandardCharsets.UTF_8);
+            return Json.LENIENT.convertValue(broker.post(path, body), type);
         }
     }
 }

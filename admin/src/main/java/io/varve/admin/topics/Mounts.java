@@ -7,8 +7,8 @@ import io.varve.admin.BrokerApi;
 import io.varve.admin.Cluster;
 import io.varve.admin.CommandFailure;
 import io.varve.admin.cluster.Attempt;
-import io.varve.broker.http.MountRoutes;
-import io.varve.broker.mount.MountStatus;
+import io.varve.broker.feature.mount.MountRoutes;
+import io.varve.broker.feature.mount.MountStatus;
 import java.net.URLEncoder;
 import java.time.Duration;
 

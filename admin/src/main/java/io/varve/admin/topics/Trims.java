@@ -7,7 +7,7 @@ import io.varve.admin.Cluster;
 import io.varve.admin.CommandFailure;
 import io.varve.admin.topics.TrimPlan.Cut;
 import io.varve.admin.topics.TrimPlan.Undo;
-import io.varve.broker.http.TickRoute;
+import io.varve.broker.feature.point.TickRoute;
 import io.varve.manifest.metadata.RestoreWindow;
 import java.net.URLEncoder;
 import java.time.Instant;

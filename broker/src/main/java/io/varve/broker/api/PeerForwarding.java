@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.api;
 
-import io.varve.broker.peers.ControllerLink;
 import io.varve.broker.peers.PeerRequests;
+import io.varve.broker.peers.PeerRouter;
 import io.varve.broker.raft.PeerHandler;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -25,7 +25,7 @@ public final class PeerForwarding implements RequestForwarding {
     private static final Duration LIMIT = Duration.ofSeconds(65);
 
     private final BooleanSupplier controller;
-    private volatile @Nullable ControllerLink link;
+    private volatile @Nullable PeerRouter link;
     private volatile @Nullable Responder answers;
 
     /// @param controller whether this broker is it
@@ -34,7 +34,7 @@ public final class PeerForwarding implements RequestForwarding {
     }
 
     /// How the controller is reached; before the first request.
-    public void through(ControllerLink to) {
+    public void through(PeerRouter to) {
         link = to;
     }
 
@@ -51,11 +51,12 @@ public final class PeerForwarding implements RequestForwarding {
     @Override
     public CompletableFuture<AbstractResponse> forward(
             RequestContext user, AbstractRequest request) {
-        ControllerLink to = link;
+        PeerRouter to = link;
         if (to == null) {
             return CompletableFuture.completedFuture(noController(request, "starting"));
         }
-        return to.askOther(METHOD, ForwardedUser.write(PeerRequests.encode(request), user), LIMIT)
+        return to.askOtherController(
+                        METHOD, ForwardedUser.write(PeerRequests.encode(request), user), LIMIT)
                 .thenApply(answer -> PeerRequests.decode(request, answer))
                 .exceptionally(error -> noController(request, Answers.cause(error).getMessage()));
     }

@@ -3,8 +3,7 @@ package io.varve.broker.cluster;
 
 import io.varve.broker.metadata.ClusterMetadata;
 import io.varve.broker.metadata.TopicPolicies;
-import io.varve.broker.peers.ControllerLink;
-import io.varve.broker.raft.PeerHandler;
+import io.varve.broker.peers.PeerRouter;
 import io.varve.broker.shard.ArchiveAcks;
 import io.varve.broker.state.Leadership;
 import io.varve.broker.state.PartitionView;
@@ -66,7 +65,7 @@ public final class ArchiveWaits implements ArchiveAcks {
             TopicPolicies policies,
             ShardRuntimes runtimes,
             Ticks ticks,
-            ControllerLink link,
+            PeerRouter router,
             ScheduledExecutorService timer,
             Meter meter) {
         this.metadata = metadata;
@@ -74,7 +73,7 @@ public final class ArchiveWaits implements ArchiveAcks {
         this.runtimes = runtimes;
         this.timer = timer;
         this.meter = meter;
-        shipped = new ShippedMetadata(metadata, runtimes, link);
+        shipped = new ShippedMetadata(metadata, runtimes, router);
         tickRequests =
                 new SharedRequests(
                         () -> ticks.ask(DEMAND_LIMIT),
@@ -82,11 +81,6 @@ public final class ArchiveWaits implements ArchiveAcks {
                         DEMANDS_IN_FLIGHT_MAX,
                         timer);
         metadataRequests = new SharedRequests(shipped::catchUp, DEMAND_SPACING, 1, timer);
-    }
-
-    /// What other brokers may ask this one.
-    public Map<String, PeerHandler> handlers() {
-        return shipped.handler();
     }
 
     @Override

@@ -2,18 +2,17 @@
 package io.varve.broker.cluster;
 
 import io.varve.broker.api.RaftAdmin;
+import io.varve.broker.peers.Codec;
+import io.varve.broker.peers.PeerCall;
+import io.varve.broker.peers.PeerRouter;
 import io.varve.broker.peers.PeerView;
 import io.varve.broker.peers.ShardLeaders;
-import io.varve.broker.raft.PeerClient;
-import io.varve.broker.raft.PeerHandler;
 import io.varve.broker.raft.RaftGroupHandle;
 import io.varve.broker.shard.LocalShard;
 import io.varve.broker.state.Leadership;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +23,6 @@ import org.apache.kafka.common.requests.ApiError;
 
 /// The Raft groups of this broker and, through their leaders, of the others. Thread-safe.
 public final class ClusterRaft implements RaftAdmin {
-    private static final String ELECT = "shard-elect-preferred";
 
     /// Longer than a transfer of leadership may take.
     private static final Duration ELECT_LIMIT = Duration.ofSeconds(5);
@@ -32,24 +30,22 @@ public final class ClusterRaft implements RaftAdmin {
     /// Until then the brokers have heard of a new leader.
     private static final Executor LATER = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
 
-    private static final byte[] DONE = new byte[0];
-
     private final ShardSet shards;
     private final LeaderDuties duties;
     private final PeerView view;
-    private final PeerClient peers;
+    private final PeerCall<Integer, Boolean> handOver;
 
-    public ClusterRaft(ShardSet shards, LeaderDuties duties, PeerView view, PeerClient peers) {
+    public ClusterRaft(ShardSet shards, LeaderDuties duties, PeerRouter router) {
         this.shards = shards;
         this.duties = duties;
-        this.view = view;
-        this.peers = peers;
-    }
-
-    /// What other brokers may ask: to hand a shard that is led here to its preferred replica.
-    public Map<String, PeerHandler> handler() {
-        return Map.of(
-                ELECT, request -> handOver(ByteBuffer.wrap(request).getInt()).thenApply(_ -> DONE));
+        this.view = router.view();
+        handOver =
+                router.call(
+                        "shard-elect-preferred",
+                        Codec.INT,
+                        Codec.EMPTY,
+                        ELECT_LIMIT,
+                        shard -> handOver(shard).thenApply(_ -> true));
     }
 
     private CompletableFuture<Void> handOver(int shard) {
@@ -89,25 +85,7 @@ public final class ClusterRaft implements RaftAdmin {
         if (preferred(shard).equals(Optional.of(node))) {
             return CompletableFuture.completedFuture(null);
         }
-        return CompletableFuture.allOf(
-                node == view.nodeId() ? handOver(shard) : askLeader(shard, node));
-    }
-
-    private CompletableFuture<?> askLeader(int shard, int node) {
-        return view.address(node)
-                .<CompletableFuture<?>>map(to ->
-                        peers.ask(
-                                to.toString(),
-                                ELECT,
-                                ByteBuffer.allocate(Integer.BYTES).putInt(shard).array(),
-                                ELECT_LIMIT))
-                .orElseGet(() ->
-                        CompletableFuture.failedFuture(
-                                new IllegalStateException(
-                                        "leader has no known address: shard="
-                                                + shard
-                                                + ", node="
-                                                + node)));
+        return CompletableFuture.allOf(handOver.toBroker(node, shard));
     }
 
     @Override

@@ -116,7 +116,7 @@ public final class ShardArchiving implements ShardListener, AutoCloseable {
 
     /// Journals what a replica has, whoever leads, and waits for that at most `limit`. The caller
     /// looks in the bucket for the outcome.
-    void ship(ShardSource replica, Duration limit) throws InterruptedException {
+    public void ship(ShardSource replica, Duration limit) throws InterruptedException {
         List<Thread> started = new ArrayList<>();
         ThreadFactory threads =
                 work -> {

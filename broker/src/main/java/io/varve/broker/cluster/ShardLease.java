@@ -3,10 +3,10 @@ package io.varve.broker.cluster;
 
 import io.varve.archiver.StepResult;
 import io.varve.broker.metadata.ClusterMetadata;
-import io.varve.broker.peers.ControllerLink;
-import io.varve.broker.peers.PeerMessage;
+import io.varve.broker.peers.Codec;
+import io.varve.broker.peers.PeerCall;
+import io.varve.broker.peers.PeerRouter;
 import io.varve.broker.raft.PeerClient;
-import io.varve.broker.raft.PeerHandler;
 import io.varve.broker.state.Leadership;
 import io.varve.manifest.ShardId;
 import io.varve.manifest.generation.Incarnations;
@@ -15,7 +15,6 @@ import io.varve.manifest.metadata.ShardRow;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.ParallelReads;
-import java.io.DataInputStream;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -40,10 +39,10 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread-safe; each step belongs to one thread.
 public final class ShardLease {
-    static final Duration DURATION = Duration.ofSeconds(10);
+    public static final Duration DURATION = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(ShardLease.class);
-    private static final String METADATA_END = "metadata-end";
+
     private static final Duration ASK_LIMIT = Duration.ofSeconds(2);
     private static final long RENEW_MS = 2_000;
     private static final long SOON_MS = 50;
@@ -54,7 +53,7 @@ public final class ShardLease {
 
     private final ClusterMetadata metadata;
     private final ShardRuntimes runtimes;
-    private final ControllerLink controller;
+    private final PeerCall<Boolean, Long> metadataEnd;
     private final ObjectStore store;
     private final LongSupplier nanos;
     private final long startedNs;
@@ -70,12 +69,23 @@ public final class ShardLease {
     public ShardLease(
             ClusterMetadata metadata,
             ShardRuntimes runtimes,
-            ControllerLink controller,
+            PeerRouter router,
             ObjectStore store,
             LongSupplier nanos) {
         this.metadata = metadata;
         this.runtimes = runtimes;
-        this.controller = controller;
+        metadataEnd =
+                router.call(
+                        "metadata-end",
+                        Codec.EMPTY,
+                        Codec.LONG,
+                        ASK_LIMIT,
+                        _ ->
+                                isController()
+                                        ? CompletableFuture.completedFuture(metadata.appliedEnd())
+                                        : CompletableFuture.failedFuture(
+                                                new NotControllerException(
+                                                        "this broker is not the controller")));
         this.store = store;
         this.nanos = nanos;
         startedNs = nanos.getAsLong();
@@ -106,20 +116,6 @@ public final class ShardLease {
                 && !replaced.contains(shard);
     }
 
-    /// What other brokers may ask the controller.
-    public Map<String, PeerHandler> handler() {
-        return Map.of(
-                METADATA_END,
-                _ ->
-                        isController()
-                                ? CompletableFuture.completedFuture(
-                                        PeerMessage.write(
-                                                out -> out.writeLong(metadata.appliedEnd())))
-                                : CompletableFuture.failedFuture(
-                                        new NotControllerException(
-                                                "this broker is not the controller")));
-    }
-
     private boolean isController() {
         return runtimes.metadata().shard().leadsForSure();
     }
@@ -129,11 +125,10 @@ public final class ShardLease {
         long askedNs = nanos.getAsLong();
         try {
             if (!isController()) {
-                byte[] end =
-                        controller
-                                .askOther(METADATA_END, new byte[0], ASK_LIMIT)
-                                .get(ASK_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-                awaitApplied(PeerMessage.read(end, DataInputStream::readLong));
+                awaitApplied(
+                        metadataEnd
+                                .toOtherController(true)
+                                .get(ASK_LIMIT.toMillis(), TimeUnit.MILLISECONDS));
             }
             confirmed(askedNs);
             return new StepResult.Idle(RENEW_MS);

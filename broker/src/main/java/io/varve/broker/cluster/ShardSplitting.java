@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.cluster;
 
-import io.varve.broker.config.HostPort;
 import io.varve.broker.metadata.ShardSplits;
+import io.varve.broker.peers.Codec;
+import io.varve.broker.peers.PeerCall;
 import io.varve.broker.peers.PeerMessage;
-import io.varve.broker.peers.PeerView;
-import io.varve.broker.peers.ShardLeaders;
-import io.varve.broker.raft.PeerClient;
-import io.varve.broker.raft.PeerHandler;
+import io.varve.broker.peers.PeerRouter;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.ShardId;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.ProbeResult.Outcome;
 import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,17 +20,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /// Splits shards that this broker leads, and has others split theirs. Thread-safe.
 public final class ShardSplitting implements ShardSplits {
-    private static final String SPLIT = "shard-split";
-    private static final String KNOWN = "shard-split-known";
 
     /// Longer than a split may take.
     private static final Duration SPLIT_LIMIT = Duration.ofSeconds(150);
@@ -39,69 +36,46 @@ public final class ShardSplitting implements ShardSplits {
     private final String clusterId;
     private final ObjectStore store;
     private final ShardRuntimes runtimes;
-    private final ShardLeaders leaders;
-    private final PeerView view;
-    private final PeerClient peers;
+    private final Supplier<CompletableFuture<Optional<Integer>>> olderBroker;
+    private final PeerCall<Split, Outcome> split;
     private final Executor background;
     private final Set<Integer> underWay = ConcurrentHashMap.newKeySet();
+
+    private record Split(int from, ShardId to, List<PartitionId> partitions) {}
 
     /// @param background runs what blocks
     public ShardSplitting(
             String clusterId,
             ObjectStore store,
             ShardRuntimes runtimes,
-            ShardLeaders leaders,
-            PeerView view,
-            PeerClient peers,
+            PeerRouter router,
             Executor background) {
         this.clusterId = clusterId;
         this.store = store;
         this.runtimes = runtimes;
-        this.leaders = leaders;
-        this.view = view;
-        this.peers = peers;
         this.background = background;
-    }
-
-    /// What other brokers may ask this one.
-    public Map<String, PeerHandler> handlers() {
-        return Map.of(
-                SPLIT,
-                request ->
-                        PeerMessage.read(request, this::splitAsked)
-                                .thenApply(ShardSplitting::answer),
-                KNOWN,
-                _ -> CompletableFuture.completedFuture(new byte[0]));
+        olderBroker = router.probe("shard-split-known");
+        split =
+                router.call(
+                        "shard-split",
+                        Codec.binary(ShardSplitting::write, ShardSplitting::read),
+                        new Codec<>(ShardSplitting::answer, ShardSplitting::outcome),
+                        SPLIT_LIMIT,
+                        asked -> splitHere(asked.from(), asked.to(), asked.partitions()));
     }
 
     @Override
     public CompletableFuture<Outcome> split(int from, ShardId to, List<PartitionId> partitions) {
         // An older version would begin the new shard without its partitions.
-        return OlderBrokers.first(view, peers, KNOWN)
+        return olderBroker
+                .get()
                 .thenCompose(older ->
                         older.isPresent()
                                 ? CompletableFuture.completedFuture(
                                         new Outcome.Refused(
                                                 "a broker does not answer, or runs an older version: broker="
                                                         + older.get()))
-                                : splitAnywhere(from, to, partitions));
-    }
-
-    private CompletableFuture<Outcome> splitAnywhere(
-            int from, ShardId to, List<PartitionId> partitions) {
-        OptionalInt leader = leaders.of(from);
-        if (leader.isPresent() && leader.getAsInt() == view.nodeId()) {
-            return splitHere(from, to, partitions);
-        }
-        Optional<HostPort> address =
-                leader.isPresent() ? view.address(leader.getAsInt()) : Optional.empty();
-        return address.map(at ->
-                        peers.ask(at.toString(), SPLIT, question(from, to, partitions), SPLIT_LIMIT)
-                                .thenApply(ShardSplitting::outcome))
-                .orElseGet(() ->
-                        CompletableFuture.failedFuture(
-                                new IllegalStateException(
-                                        "shard has no known leader: shard=" + from)));
+                                : split.toLeader(from, new Split(from, to, partitions)));
     }
 
     private CompletableFuture<Outcome> splitHere(
@@ -130,27 +104,25 @@ public final class ShardSplitting implements ShardSplits {
                 .whenComplete((_, _) -> underWay.remove(from));
     }
 
-    private static byte[] question(int from, ShardId to, List<PartitionId> partitions) {
-        return PeerMessage.write(out -> {
-            out.writeInt(from);
-            out.writeInt(to.generation());
-            out.writeInt(to.shard());
-            out.writeInt(to.incarnation());
-            out.writeInt(partitions.size());
-            for (PartitionId id : partitions) {
-                PeerMessage.writePartition(out, id);
-            }
-        });
+    private static void write(DataOutputStream out, Split split) throws IOException {
+        out.writeInt(split.from());
+        out.writeInt(split.to().generation());
+        out.writeInt(split.to().shard());
+        out.writeInt(split.to().incarnation());
+        out.writeInt(split.partitions().size());
+        for (PartitionId id : split.partitions()) {
+            PeerMessage.writePartition(out, id);
+        }
     }
 
-    private CompletableFuture<Outcome> splitAsked(DataInputStream in) throws IOException {
+    private static Split read(DataInputStream in) throws IOException {
         int from = in.readInt();
         ShardId to = new ShardId(in.readInt(), in.readInt(), in.readInt());
         List<PartitionId> partitions = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
             partitions.add(PeerMessage.readPartition(in));
         }
-        return splitHere(from, to, partitions);
+        return new Split(from, to, partitions);
     }
 
     private static byte[] answer(Outcome outcome) {

@@ -2,13 +2,11 @@
 package io.varve.broker.cluster;
 
 import io.varve.broker.metadata.ClusterMetadata;
-import io.varve.broker.peers.ControllerLink;
-import io.varve.broker.peers.PeerMessage;
-import io.varve.broker.raft.PeerHandler;
+import io.varve.broker.peers.Codec;
+import io.varve.broker.peers.PeerCall;
+import io.varve.broker.peers.PeerRouter;
 import io.varve.broker.state.PartitionView;
-import java.io.DataInputStream;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.config.ConfigResource;
@@ -17,24 +15,18 @@ import org.apache.kafka.image.MetadataImage;
 
 /// Knows which metadata is in the bucket, by asking the controller. Thread-safe; nothing blocks.
 final class ShippedMetadata {
-    private static final String SHIPPED = "metadata-shipped";
+
     private static final Duration ASK_LIMIT = Duration.ofSeconds(30);
 
     private final ClusterMetadata metadata;
     private final ShardRuntimes runtimes;
-    private final ControllerLink link;
+    private final PeerCall<Long, Boolean> ship;
     private volatile MetadataImage shipped = MetadataImage.EMPTY;
 
-    ShippedMetadata(ClusterMetadata metadata, ShardRuntimes runtimes, ControllerLink link) {
+    ShippedMetadata(ClusterMetadata metadata, ShardRuntimes runtimes, PeerRouter router) {
         this.metadata = metadata;
         this.runtimes = runtimes;
-        this.link = link;
-    }
-
-    /// What other brokers may ask the controller.
-    Map<String, PeerHandler> handler() {
-        return Map.of(
-                SHIPPED, request -> shipHere(PeerMessage.read(request, DataInputStream::readLong)));
+        ship = router.call("metadata-shipped", Codec.LONG, Codec.EMPTY, ASK_LIMIT, this::shipHere);
     }
 
     /// Whether the bucket is known to have a partition, and its topic's configs as they are now.
@@ -52,17 +44,14 @@ final class ShippedMetadata {
     CompletableFuture<?> catchUp() {
         MetadataImage image = metadata.image();
         long endOffset = metadata.appliedEnd();
-        CompletableFuture<byte[]> asked =
+        CompletableFuture<Boolean> asked =
                 runtimes.metadata().archiving().running().isPresent()
                         ? shipHere(endOffset)
-                        : link.askOther(
-                                SHIPPED,
-                                PeerMessage.write(out -> out.writeLong(endOffset)),
-                                ASK_LIMIT);
+                        : ship.toOtherController(endOffset);
         return asked.thenRun(() -> shipped = image);
     }
 
-    private CompletableFuture<byte[]> shipHere(long endOffset) {
+    private CompletableFuture<Boolean> shipHere(long endOffset) {
         ShardArchiving.Running running = runtimes.metadata().archiving().running().orElse(null);
         if (running == null) {
             return CompletableFuture.failedFuture(
@@ -70,7 +59,7 @@ final class ShippedMetadata {
         }
         return metadata.whenApplied(endOffset)
                 .thenCompose(_ -> running.archiver().flush(running.source().appliedEndIndex()))
-                .thenApply(_ -> new byte[0])
+                .thenApply(_ -> true)
                 .orTimeout(ASK_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
     }
 }

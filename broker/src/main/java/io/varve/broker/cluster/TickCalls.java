@@ -2,33 +2,22 @@
 package io.varve.broker.cluster;
 
 import io.varve.archiver.ShardArchiver;
-import io.varve.broker.config.HostPort;
-import io.varve.broker.peers.PeerMessage;
-import io.varve.broker.peers.ShardLeaders;
-import io.varve.broker.raft.PeerClient;
-import io.varve.broker.raft.PeerHandler;
+import io.varve.broker.peers.Codec;
+import io.varve.broker.peers.PeerCall;
+import io.varve.broker.peers.PeerRouter;
 import io.varve.broker.state.CommandOutcome;
 import io.varve.manifest.ShardId;
-import java.io.DataInputStream;
-import java.io.IOException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// The steps of a tick in one shard, each asked where the shard's leader is: on this broker, or
 /// over the network. Thread-safe; nothing blocks.
 final class TickCalls {
-    private static final String KNOWN = "tick-known";
-    private static final String LOOK = "tick-look";
-    private static final String PAUSE = "tick-pause";
-    private static final String RESUME = "tick-resume";
-    private static final String BARRIER = "tick-barrier";
-    private static final String END = "tick-end";
 
     private static final Duration ASK_LIMIT = Duration.ofSeconds(5);
 
@@ -38,62 +27,95 @@ final class TickCalls {
     /// In a message, for an index that is not known.
     private static final long NONE = -1;
 
-    private final ShardRuntimes runtimes;
-    private final ShardLeaders leaders;
-    private final PeerClient peers;
-    private final Map<String, PeerHandler> handlers;
+    private static final Codec<Message> MESSAGE =
+            Codec.binary(
+                    (out, message) -> {
+                        out.writeInt(message.shard().generation());
+                        out.writeInt(message.shard().shard());
+                        out.writeInt(message.shard().incarnation());
+                        out.writeLong(message.first());
+                        out.writeLong(message.second());
+                    },
+                    in ->
+                            new Message(
+                                    new ShardId(in.readInt(), in.readInt(), in.readInt()),
+                                    in.readLong(),
+                                    in.readLong()));
 
-    TickCalls(ShardRuntimes runtimes, ShardLeaders leaders, PeerClient peers) {
-        this.runtimes = runtimes;
-        this.leaders = leaders;
-        this.peers = peers;
-        this.handlers =
-                Map.of(
-                        KNOWN, _ -> CompletableFuture.completedFuture(new byte[0]),
-                        LOOK, handler(TickCalls::lookHere),
-                        PAUSE, handler(TickCalls::pauseHere),
-                        RESUME, handler(TickCalls::resumeHere),
-                        BARRIER, handler(TickCalls::barrierHere),
-                        END, handler(TickCalls::endHere));
+    private final Supplier<CompletableFuture<Optional<Integer>>> olderBroker;
+    private final PeerCall<Message, Long> look;
+    private final PeerCall<Message, Long> pause;
+    private final PeerCall<Message, Long> resume;
+    private final PeerCall<Message, Long> barrier;
+    private final PeerCall<Message, Long> end;
+
+    private record Message(ShardId shard, long first, long second) {}
+
+    TickCalls(ShardRuntimes runtimes, PeerRouter router) {
+        olderBroker = router.probe("tick-known");
+        look = call(runtimes, router, "tick-look", TickCalls::lookHere);
+        pause = call(runtimes, router, "tick-pause", TickCalls::pauseHere);
+        resume = call(runtimes, router, "tick-resume", TickCalls::resumeHere);
+        barrier = call(runtimes, router, "tick-barrier", TickCalls::barrierHere);
+        end = call(runtimes, router, "tick-end", TickCalls::endHere);
     }
 
-    /// What the controller may ask this broker.
-    Map<String, PeerHandler> handlers() {
-        return handlers;
+    private static PeerCall<Message, Long> call(
+            ShardRuntimes runtimes,
+            PeerRouter router,
+            String name,
+            Function<Question, CompletableFuture<Long>> here) {
+        return router.call(
+                name,
+                MESSAGE,
+                Codec.LONG,
+                ASK_LIMIT,
+                asked ->
+                        here.apply(
+                                new Question(
+                                        runtimes.all().stream()
+                                                .filter(each -> each.id().equals(asked.shard()))
+                                                .findFirst()
+                                                .orElseThrow(() ->
+                                                        new IllegalStateException(
+                                                                "not here: shard="
+                                                                        + asked.shard())),
+                                        asked.first(),
+                                        asked.second())));
     }
 
     /// Whether every live broker runs a version that takes part in ticks.
     CompletableFuture<Boolean> allTakePart() {
-        return OlderBrokers.first(leaders.peers(), peers, KNOWN).thenApply(Optional::isEmpty);
+        return olderBroker.get().thenApply(Optional::isEmpty);
     }
 
     /// Tells a shard where it ends in the newest tick that is in the bucket.
     ///
     /// @return whether it has accepted anything since
     CompletableFuture<Boolean> isAhead(ShardId shard, OptionalLong tickEnd) {
-        return ask(LOOK, shard, tickEnd.orElse(NONE), 0, ASK_LIMIT).thenApply(ahead -> ahead != 0);
+        return ask(look, shard, tickEnd.orElse(NONE), 0, ASK_LIMIT).thenApply(ahead -> ahead != 0);
     }
 
     /// @return completes when the shard makes no more frames; fails after `limit`
     CompletableFuture<Long> pause(ShardId shard, long tick, Duration limit) {
-        return ask(PAUSE, shard, tick, limit.toMillis(), limit);
+        return ask(pause, shard, tick, limit.toMillis(), limit);
     }
 
     /// Ends the pause of a tick that is given up.
     void resume(ShardId shard, long tick) {
-        var _ = ask(RESUME, shard, tick, 0, ASK_LIMIT);
+        var _ = ask(resume, shard, tick, 0, ASK_LIMIT);
     }
 
     /// Ends a pause with a barrier.
     ///
     /// @return the barrier's Raft index, when it is committed
     CompletableFuture<Long> barrier(ShardId shard, long tick) {
-        return ask(BARRIER, shard, tick, 0, ASK_LIMIT);
+        return ask(barrier, shard, tick, 0, ASK_LIMIT);
     }
 
     /// @return where the shard's journals end at a barrier; empty while they are not in the bucket
     CompletableFuture<OptionalLong> end(ShardId shard, long barrierIndex) {
-        return ask(END, shard, barrierIndex, 0, ASK_LIMIT).thenApply(TickCalls::known);
+        return ask(end, shard, barrierIndex, 0, ASK_LIMIT).thenApply(TickCalls::known);
     }
 
     private static OptionalLong known(long index) {
@@ -148,52 +170,10 @@ final class TickCalls {
                 .completeOnTimeout(NONE, END_WAIT_MS, TimeUnit.MILLISECONDS);
     }
 
-    private PeerHandler handler(Function<Question, CompletableFuture<Long>> here) {
-        return request ->
-                CompletableFuture.completedFuture(request)
-                        .thenApply(bytes -> PeerMessage.read(bytes, this::question))
-                        .thenCompose(here)
-                        .thenApply(answer -> PeerMessage.write(out -> out.writeLong(answer)));
-    }
-
-    private Question question(DataInputStream in) throws IOException {
-        ShardId shard = new ShardId(in.readInt(), in.readInt(), in.readInt());
-        ShardRuntime runtime =
-                runtimes.all().stream()
-                        .filter(each -> each.id().equals(shard))
-                        .findFirst()
-                        .orElseThrow(() -> new IllegalStateException("not here: shard=" + shard));
-        return new Question(runtime, in.readLong(), in.readLong());
-    }
-
-    private CompletableFuture<Long> ask(
-            String method, ShardId shard, long first, long second, Duration limit) {
-        byte[] request =
-                PeerMessage.write(out -> {
-                    out.writeInt(shard.generation());
-                    out.writeInt(shard.shard());
-                    out.writeInt(shard.incarnation());
-                    out.writeLong(first);
-                    out.writeLong(second);
-                });
-        return askLeader(method, shard, request, limit)
-                .thenApply(answer -> PeerMessage.read(answer, DataInputStream::readLong))
+    private static CompletableFuture<Long> ask(
+            PeerCall<Message, Long> call, ShardId shard, long first, long second, Duration limit) {
+        return call.within(limit)
+                .toLeader(shard.shard(), new Message(shard, first, second))
                 .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
-    }
-
-    private CompletableFuture<byte[]> askLeader(
-            String method, ShardId shard, byte[] request, Duration limit) {
-        OptionalInt leader = leaders.of(shard.shard());
-        PeerHandler here = handlers.get(method);
-        if (here != null && leader.equals(OptionalInt.of(leaders.peers().nodeId()))) {
-            return here.answer(request).toCompletableFuture();
-        }
-        Optional<HostPort> address =
-                leader.isPresent() ? leaders.peers().address(leader.getAsInt()) : Optional.empty();
-        return address.map(at -> peers.ask(at.toString(), method, request, limit))
-                .orElseGet(() ->
-                        CompletableFuture.failedFuture(
-                                new IllegalStateException(
-                                        "shard has no known leader: shard=" + shard)));
     }
 }

@@ -4,17 +4,14 @@ package io.varve.broker.cluster;
 import io.varve.archiver.StepResult;
 import io.varve.broker.metadata.ClusterMetadata;
 import io.varve.broker.metadata.Controller;
-import io.varve.broker.peers.ControllerLink;
-import io.varve.broker.peers.ShardLeaders;
-import io.varve.broker.raft.PeerClient;
-import io.varve.broker.raft.PeerHandler;
+import io.varve.broker.peers.Codec;
+import io.varve.broker.peers.PeerCall;
+import io.varve.broker.peers.PeerRouter;
 import io.varve.broker.security.Causes;
 import io.varve.manifest.metadata.Tick;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -35,7 +32,6 @@ import org.slf4j.LoggerFactory;
 /// Owner: the thread that calls [#step]; the other methods are thread-safe.
 public final class Ticks {
     private static final Logger LOG = LoggerFactory.getLogger(Ticks.class);
-    private static final String DEMAND = "tick-demand";
 
     /// The pause of the shards ends after this if a leader does not answer. It is doubled after
     /// each failure, for brokers that are far apart or very busy.
@@ -73,11 +69,11 @@ public final class Ticks {
 
     private final Parts parts;
     private final TickCalls calls;
-    private final ControllerLink link;
+    private final PeerCall<Boolean, Boolean> demand;
     private final Duration period;
     private final Duration interval;
     private final Semaphore wake = new Semaphore(0);
-    private final AtomicReference<@Nullable CompletableFuture<byte[]>> demanded =
+    private final AtomicReference<@Nullable CompletableFuture<Boolean>> demanded =
             new AtomicReference<>();
     private long dueNs = System.nanoTime();
     private long succeededNs = System.nanoTime();
@@ -93,25 +89,13 @@ public final class Ticks {
     private final AtomicLong restorableUntilMs = new AtomicLong();
 
     /// @param interval `archive.interval.ms`
-    public Ticks(
-            Parts parts,
-            ShardLeaders leaders,
-            PeerClient peers,
-            ControllerLink link,
-            Duration interval) {
+    public Ticks(Parts parts, PeerRouter router, Duration interval) {
         this.parts = parts;
-        this.calls = new TickCalls(parts.runtimes(), leaders, peers);
-        this.link = link;
+        this.calls = new TickCalls(parts.runtimes(), router);
+        this.demand = router.call("tick-demand", Codec.EMPTY, Codec.EMPTY, interval, _ -> demand());
         this.interval = interval;
         // A little before the journalers' own timers, or each shard would write two journals.
         this.period = interval.minus(interval.dividedBy(20));
-    }
-
-    /// What other brokers may ask this one.
-    public Map<String, PeerHandler> handlers() {
-        Map<String, PeerHandler> handlers = new HashMap<>(calls.handlers());
-        handlers.put(DEMAND, _ -> demand());
-        return handlers;
     }
 
     /// Has the controller take a tick, and waits until it is in the bucket.
@@ -143,12 +127,12 @@ public final class Ticks {
     CompletableFuture<?> ask(Duration limit) {
         return parts.controller().active()
                 ? demand().copy().orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS)
-                : link.askOther(DEMAND, new byte[0], limit);
+                : demand.within(limit).toOtherController(true);
     }
 
-    private CompletableFuture<byte[]> demand() {
-        CompletableFuture<byte[]> fresh = new CompletableFuture<>();
-        CompletableFuture<byte[]> waiting = demanded.compareAndExchange(null, fresh);
+    private CompletableFuture<Boolean> demand() {
+        CompletableFuture<Boolean> fresh = new CompletableFuture<>();
+        CompletableFuture<Boolean> waiting = demanded.compareAndExchange(null, fresh);
         wake.release();
         return waiting == null ? fresh : waiting;
     }
@@ -185,7 +169,7 @@ public final class Ticks {
     }
 
     private StepResult takeIfDue() throws InterruptedException {
-        CompletableFuture<byte[]> asked = demanded.getAndSet(null);
+        CompletableFuture<Boolean> asked = demanded.getAndSet(null);
         long nowNs = System.nanoTime();
         boolean active = parts.controller().active();
         if (active && asked == null && dueNs - nowNs > 0) {
@@ -215,7 +199,7 @@ public final class Ticks {
                 var _ =
                         outcome.handle((_, error) ->
                                 error == null
-                                        ? asked.complete(new byte[0])
+                                        ? asked.complete(true)
                                         : asked.completeExceptionally(error));
             }
         }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.http;
 
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.varve.manifest.whole.Json;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,5 +36,28 @@ public record HttpQuery(
 
     public Optional<String> cookie(String name) {
         return Forms.cookie(headers.getOrDefault("cookie", ""), name);
+    }
+
+    /// Reads the body as a record. An error names the field, but quotes no value: it may be a
+    /// secret.
+    public <T> T json(Class<T> type) {
+        String where = "";
+        try {
+            JsonNode tree = Json.STRICT.readTree(body);
+            if (tree.isObject()
+                    && tree.valueStream()
+                            .flatMap(JsonNode::valueStream)
+                            .noneMatch(JsonNode::isNull)) {
+                return Json.STRICT.treeToValue(tree, type);
+            }
+        } catch (JsonMappingException e) {
+            where = e.getPath().isEmpty() ? "" : ": field=" + e.getPath().getFirst().getFieldName();
+        } catch (IOException _) {
+            where = ": it is no JSON";
+        }
+        throw new IllegalArgumentException(
+                "the body is not what this route takes"
+                        + where
+                        + "; /api/v1/openapi.json describes it");
     }
 }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.memory;
 
-import java.util.EnumMap;
-import java.util.Locale;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.LongSupplier;
 
 /// The memory of one broker, divided into parts. It follows from the heap, which `bin/varve` sizes
@@ -19,61 +19,71 @@ public final class MemoryBudget {
 
     /// A use of memory, with its share of the heap. What the shares leave is for metadata, groups,
     /// connections and the garbage collector.
-    public enum Part {
+    ///
+    /// @param label as metrics name it
+    public record Part(String label, int percent, long bytesMin, long bytesMax) {
         /// Requests that are being received or answered. They are outside the heap.
-        REQUESTS(12, 16 * MIB, Long.MAX_VALUE),
+        public static final Part REQUESTS = new Part("requests", 12, 16 * MIB, Long.MAX_VALUE);
+
         /// Records from the bucket on their way to clients, and all records that clients leave
         /// untaken.
-        ANSWERS(13, 8 * MIB, 1024 * MIB),
+        public static final Part ANSWERS = new Part("answers", 13, 8 * MIB, 1024 * MIB);
+
         /// Records from local disk that are too scattered to be sent from their files.
-        LOCAL_ANSWERS(4, 4 * MIB, 1024 * MIB),
+        public static final Part LOCAL_ANSWERS = new Part("local_answers", 4, 4 * MIB, 1024 * MIB);
+
         /// Records that were read for members of share groups.
-        SHARE_ANSWERS(2, 2 * MIB, 256 * MIB),
+        public static final Part SHARE_ANSWERS = new Part("share_answers", 2, 2 * MIB, 256 * MIB);
+
         /// Bytes from the bucket, including those on their way and those of [#READ_AHEAD].
-        CHUNKS(24, 24 * MIB, 1024 * MIB),
+        public static final Part CHUNKS = new Part("chunks", 24, 24 * MIB, 1024 * MIB);
+
         /// Of the chunks, those that no reader has passed yet.
-        READ_AHEAD(17, 12 * MIB, 768 * MIB),
+        public static final Part READ_AHEAD = new Part("read_ahead", 17, 12 * MIB, 768 * MIB);
+
         /// Indexes of segments and journals, and manifests.
-        INDEXES(5, 6 * MIB, 512 * MIB),
+        public static final Part INDEXES = new Part("indexes", 5, 6 * MIB, 512 * MIB);
+
         /// The newest frames of all shards.
-        FRAMES(4, 4 * MIB, 1024 * MIB),
+        public static final Part FRAMES = new Part("frames", 4, 4 * MIB, 1024 * MIB);
+
         /// Frames that came from leaders and wait for their entries of Raft.
-        RAFT(5, 8 * MIB, 256 * MIB),
+        public static final Part RAFT = new Part("raft", 5, 8 * MIB, 256 * MIB);
+
         /// Records in journals that are being collected or put.
-        JOURNALS(5, 4 * MIB, 1024 * MIB),
+        public static final Part JOURNALS = new Part("journals", 5, 4 * MIB, 1024 * MIB);
+
         /// What the archiver's jobs are reading from the bucket.
-        ARCHIVER(4, 4 * MIB, 256 * MIB),
-        /// Answers from the sources of links that are not applied yet. Less than a shard's queue.
-        LINKS(2, 2 * MIB, 48 * MIB),
+        public static final Part ARCHIVER = new Part("archiver", 4, 4 * MIB, 256 * MIB);
+
         /// Tables of keys of partitions that are being compacted.
-        COMPACTION(5, 4 * MIB, 256 * MIB);
+        public static final Part COMPACTION = new Part("compaction", 5, 4 * MIB, 256 * MIB);
 
-        private final int percent;
-        private final long bytesMin;
-        private final long bytesMax;
-
-        Part(int percent, long bytesMin, long bytesMax) {
-            this.percent = percent;
-            this.bytesMin = bytesMin;
-            this.bytesMax = bytesMax;
-        }
-
-        /// As metrics name it.
-        public String label() {
-            return name().toLowerCase(Locale.ROOT);
-        }
+        private static final List<Part> OF_THE_CORE =
+                List.of(
+                        REQUESTS,
+                        ANSWERS,
+                        LOCAL_ANSWERS,
+                        SHARE_ANSWERS,
+                        CHUNKS,
+                        READ_AHEAD,
+                        INDEXES,
+                        FRAMES,
+                        RAFT,
+                        JOURNALS,
+                        ARCHIVER,
+                        COMPACTION);
     }
 
-    private final Map<Part, Long> limits = new EnumMap<>(Part.class);
+    private final long heapBytes;
+    private final OptionalLong requestBytes;
+    private final Set<Part> parts = new CopyOnWriteArraySet<>(Part.OF_THE_CORE);
     private final Map<Part, LongSupplier> uses = new ConcurrentHashMap<>();
 
     /// @param requestBytes `queued.max.request.bytes`, if it is set
     public MemoryBudget(long heapBytes, OptionalLong requestBytes) {
-        for (Part part : Part.values()) {
-            limits.put(
-                    part, Math.clamp(heapBytes / 100 * part.percent, part.bytesMin, part.bytesMax));
-        }
-        requestBytes.ifPresent(bytes -> limits.put(Part.REQUESTS, bytes));
+        this.heapBytes = heapBytes;
+        this.requestBytes = requestBytes;
     }
 
     /// The budget for the heap of this JVM.
@@ -82,11 +92,19 @@ public final class MemoryBudget {
     }
 
     public long limit(Part part) {
-        return Objects.requireNonNull(limits.get(part));
+        long share = Math.clamp(heapBytes / 100 * part.percent(), part.bytesMin(), part.bytesMax());
+        return part.equals(Part.REQUESTS) ? requestBytes.orElse(share) : share;
     }
 
-    /// Names the source of a part's current use, in bytes.
+    /// The parts of the core, and those that features have named to [#watch].
+    public List<Part> parts() {
+        return List.copyOf(parts);
+    }
+
+    /// Names the source of a part's current use, in bytes. A feature does so with a part of its own
+    /// when its service is made.
     public void watch(Part part, LongSupplier usedBytes) {
+        parts.add(part);
         uses.put(part, usedBytes);
     }
 

@@ -6,6 +6,7 @@ import io.varve.broker.config.HostPort;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
 /// What a broker says of itself when it registers. Immutable.
@@ -31,7 +32,7 @@ public record BrokerIdentity(
         features = Set.copyOf(features);
     }
 
-    /// A broker of this version.
+    /// A broker of this version, without the capabilities of services.
     public BrokerIdentity(
             int nodeId,
             Uuid incarnation,
@@ -46,11 +47,6 @@ public record BrokerIdentity(
                 raft,
                 rack,
                 advertised,
-                Set.of(
-                        ArchiveAckSupport.FEATURE,
-                        DirectSegmentSupport.FEATURE,
-                        MountChanges.FEATURE,
-                        UndoChanges.FEATURE,
-                        LinkSupport.FEATURE));
+                Capabilities.ALL.stream().map(Capability::name).collect(Collectors.toSet()));
     }
 }

@@ -246,7 +246,7 @@ final class ConfigPlans {
         return switch (resource.type()) {
             case TOPIC -> {
                 ApiError error = topicConfigs.check(after, dynamic);
-                yield error.isFailure() ? error : ArchiveAckSupport.checkTopic(image, after);
+                yield error.isFailure() ? error : Capabilities.checkTopic(image, after);
             }
             case GROUP -> groupConfigs.check(after);
             case CLIENT_METRICS -> ClientMetricsSettings.check(resource.name(), after);

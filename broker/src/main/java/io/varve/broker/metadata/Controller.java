@@ -50,6 +50,7 @@ public final class Controller implements AutoCloseable {
     private final TopicPlans topicPlans;
     private final ConfigPlans configPlans;
     private final BrokerSessions sessions;
+    private volatile List<Capability> capabilities = Capabilities.ALL;
     private final EmptyShards emptyShards;
     private final AtomicBoolean reconciling = new AtomicBoolean();
 
@@ -133,11 +134,17 @@ public final class Controller implements AutoCloseable {
                 });
     }
 
+    /// Names all capabilities of this broker, before it starts.
+    public void require(List<Capability> all) {
+        capabilities = all;
+    }
+
     private Plan<Registration> registration(MetadataImage image, BrokerIdentity broker) {
         BrokerRegistration known = image.cluster().broker(broker.nodeId());
         Replica replica = new Replica(broker.nodeId(), broker.peerBits());
         ApiError refusal =
-                MembershipPlans.refusal(image, broker, () -> sessions.live(broker.nodeId()));
+                MembershipPlans.refusal(
+                        image, broker, capabilities, () -> sessions.live(broker.nodeId()));
         if (refusal.isFailure()) {
             return new Plan<>(List.of(), Registration.failed(refusal));
         }

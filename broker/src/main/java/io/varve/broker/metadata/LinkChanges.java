@@ -73,7 +73,7 @@ public record LinkChanges(Controller controller) {
         } else if (names.size() >= LINKS_MAX) {
             return conflict("too many links: max=" + LINKS_MAX + "; delete one");
         }
-        return LinkSupport.checkCluster(image);
+        return Capabilities.LINKS.checkCluster(image);
     }
 
     private static ApiError conflict(String message) {

@@ -120,7 +120,7 @@ public final class LinkedTopicChanges {
     /// Whether a topic may have these settings.
     public ApiError check(MetadataImage image, Map<String, String> configs) {
         ApiError error = topicConfigs.check(configs, defaults(image));
-        return error.isFailure() ? error : ArchiveAckSupport.checkTopic(image, configs);
+        return error.isFailure() ? error : Capabilities.checkTopic(image, configs);
     }
 
     private DynamicDefaults defaults(MetadataImage image) {

@@ -36,15 +36,17 @@ import org.apache.kafka.server.common.MetadataVersion;
 /// registrations, fences, farewells; and, after a restore, partitions that name other shards.
 /// Stateless.
 final class MembershipPlans {
-    /// What brokers say that can let partitions go to other shards. Older ones do not.
-    private static final String MOVES = "varve.partition.moves";
 
     private MembershipPlans() {}
 
     /// Why a broker may not register: its id is taken, or its version lacks what the cluster uses.
     ///
     /// @param live whether the broker that has this id lives
-    static ApiError refusal(MetadataImage image, BrokerIdentity broker, BooleanSupplier live) {
+    static ApiError refusal(
+            MetadataImage image,
+            BrokerIdentity broker,
+            List<Capability> capabilities,
+            BooleanSupplier live) {
         BrokerRegistration known = image.cluster().broker(broker.nodeId());
         Replica replica = new Replica(broker.nodeId(), broker.peerBits());
         if (known != null
@@ -55,40 +57,11 @@ final class MembershipPlans {
                     Errors.DUPLICATE_BROKER_REGISTRATION,
                     "another live broker has this id: node.id=" + broker.nodeId());
         }
-        return Stream.of(
-                        ArchiveAckSupport.checkBroker(image, broker),
-                        LinkSupport.checkBroker(image, broker),
-                        MountChanges.checkBroker(image, broker),
-                        UndoChanges.checkBroker(image, broker))
+        return capabilities.stream()
+                .map(capability -> capability.checkBroker(image, broker))
                 .filter(ApiError::isFailure)
                 .findFirst()
                 .orElse(ApiError.NONE);
-    }
-
-    /// Whether a broker's version can move single partitions.
-    static boolean canMove(BrokerRegistration broker) {
-        return broker.supportedFeatures().containsKey(MOVES);
-    }
-
-    /// Refuses a feature that a registered broker lacks.
-    ///
-    /// @param things what the feature brings, as in "links"
-    static ApiError checkAllKnow(MetadataImage image, String feature, String things) {
-        List<Integer> older =
-                image.cluster().brokers().values().stream()
-                        .filter(broker -> !broker.supportedFeatures().containsKey(feature))
-                        .map(BrokerRegistration::id)
-                        .sorted()
-                        .toList();
-        return older.isEmpty()
-                ? ApiError.NONE
-                : new ApiError(
-                        Errors.UNSUPPORTED_VERSION,
-                        "brokers of an older version know no "
-                                + things
-                                + ": brokers="
-                                + older
-                                + "; upgrade them, or remove those that are gone");
     }
 
     /// Feature levels that a new cluster gets; nothing when it has them.
@@ -128,7 +101,7 @@ final class MembershipPlans {
                         .setRack(broker.rack().orElse(null))
                         .setLogDirs(List.of(broker.peerBits()))
                         .setFenced(same == null || same.fenced());
-        Stream.concat(Stream.of(MOVES), broker.features().stream().sorted())
+        Stream.concat(Stream.of(Capabilities.MOVES.name()), broker.features().stream().sorted())
                 .map(name ->
                         new RegisterBrokerRecord.BrokerFeature()
                                 .setName(name)

@@ -27,9 +27,6 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 
 /// The controller's changes to mounted topics. Thread-safe; nothing blocks.
 public final class MountChanges {
-    /// In the registration of a broker that knows mounts. Another one would show them as empty, and
-    /// let producers write.
-    public static final String FEATURE = "varve.mounts";
 
     private static final long REMOVE_LIMIT_MS = 20_000;
 
@@ -77,27 +74,12 @@ public final class MountChanges {
         this.plans = plans;
     }
 
-    /// Whether a topic may be mounted. Brokers that are down count too.
-    public static ApiError checkCluster(MetadataImage image) {
-        return MembershipPlans.checkAllKnow(image, FEATURE, "mounts");
-    }
-
-    /// Whether a broker may register.
-    static ApiError checkBroker(MetadataImage image, BrokerIdentity broker) {
-        return broker.features().contains(FEATURE) || MountRow.all(image.configs()).isEmpty()
-                ? ApiError.NONE
-                : new ApiError(
-                        Errors.UNSUPPORTED_VERSION,
-                        "broker of an older version is refused, because it knows no mounts; upgrade it, or unmount all topics: node.id="
-                                + broker.nodeId());
-    }
-
     /// Creates the topic and its rows in one batch.
     public CompletableFuture<ApiError> create(String name, Mount mount) {
         return errorOf(
                 controller.changeTopics(
                         image -> {
-                            ApiError older = checkCluster(image);
+                            ApiError older = Capabilities.MOUNTS.checkCluster(image);
                             if (older.isFailure()) {
                                 return refused(name, older);
                             }

@@ -106,7 +106,7 @@ final class RestorePlans {
             return Optional.of(
                     "the name of an internal topic cannot be restored by itself: give --as");
         }
-        ApiError older = UndoChanges.checkCluster(image);
+        ApiError older = Capabilities.RECORD_UNDO.checkCluster(image);
         if (older.isFailure()
                 && wanted.topics().stream().anyMatch(topic -> !topic.hidden().isEmpty())) {
             return Optional.of(older.messageWithFallback());

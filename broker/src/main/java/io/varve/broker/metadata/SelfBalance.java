@@ -123,7 +123,7 @@ public final class SelfBalance {
         Set<Integer> drained = DrainedBrokers.of(image.configs());
         return image.cluster().brokers().values().stream()
                         .filter(broker -> !drained.contains(broker.id()))
-                        .allMatch(broker -> !broker.fenced() && MembershipPlans.canMove(broker))
+                        .allMatch(broker -> !broker.fenced() && Capabilities.MOVES.isIn(broker))
                 && PartitionMove.of(image.configs()).isEmpty()
                 && ShardTable.of(image.configs()).rows().values().stream()
                         .allMatch(row ->

@@ -423,7 +423,7 @@ final class TopicPlans {
                 topicConfigs.check(
                         canonical, ClusterMetadata.dynamicDefaults(image, config.node().nodeId()));
         if (error.isSuccess()) {
-            error = ArchiveAckSupport.checkTopic(image, canonical);
+            error = Capabilities.checkTopic(image, canonical);
         }
         return error.isFailure() ? new Checked<>(Optional.empty(), error) : Checked.of(canonical);
     }

@@ -21,9 +21,6 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 /// The controller's changes for the undos that leave a topic in its place (decision 0081).
 /// Thread-safe; nothing blocks.
 public record UndoChanges(Controller controller) {
-    /// In the registration of a broker that knows these undos. Another one would serve what is left
-    /// out, and could not apply its shard's log.
-    public static final String FEATURE = "varve.record.undo";
 
     /// Of all topics together: every broker has them in memory, and every checkpoint of the
     /// metadata.
@@ -40,30 +37,13 @@ public record UndoChanges(Controller controller) {
             Map<String, String> hidden,
             Map<String, String> shown) {}
 
-    /// Brokers that are down count too.
-    public static ApiError checkCluster(MetadataImage image) {
-        return MembershipPlans.checkAllKnow(image, FEATURE, "undo of records");
-    }
-
-    /// Whether a broker may register.
-    static ApiError checkBroker(MetadataImage image, BrokerIdentity broker) {
-        return broker.features().contains(FEATURE)
-                        || (HiddenStretch.rowsIn(image.configs()).isEmpty()
-                                && !PutBackRow.isAnyIn(image.configs()))
-                ? ApiError.NONE
-                : new ApiError(
-                        Errors.UNSUPPORTED_VERSION,
-                        "broker of an older version is refused, because records were put back or left out; upgrade it: node.id="
-                                + broker.nodeId());
-    }
-
     /// Safe to ask again.
     public CompletableFuture<ApiError> apply(Change change) {
         return controller.change(image -> plan(image, change), Function.identity());
     }
 
     private static Plan<ApiError> plan(MetadataImage image, Change change) {
-        ApiError older = checkCluster(image);
+        ApiError older = Capabilities.RECORD_UNDO.checkCluster(image);
         if (older.isFailure()) {
             return new Plan<>(List.of(), older);
         }

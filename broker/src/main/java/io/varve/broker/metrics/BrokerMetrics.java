@@ -265,7 +265,7 @@ public final class BrokerMetrics implements AutoCloseable {
     }
 
     public void memory(MemoryBudget budget) {
-        for (MemoryBudget.Part part : MemoryBudget.Part.values()) {
+        for (MemoryBudget.Part part : budget.parts()) {
             Gauge.builder("varve_memory_used_bytes", budget, b -> b.used(part))
                     .tag("part", part.label())
                     .description("memory that a part of the budget holds")

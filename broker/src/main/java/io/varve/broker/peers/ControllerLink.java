@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.peers;
 
-import io.varve.broker.config.HostPort;
 import io.varve.broker.metadata.BrokerIdentity;
 import io.varve.broker.metadata.Controller;
 import io.varve.broker.metadata.NewTopic;
@@ -12,16 +11,13 @@ import io.varve.broker.metadata.ShardReport;
 import io.varve.broker.metadata.TopicResult;
 import io.varve.broker.metadata.TopicToRestore;
 import io.varve.broker.metadata.TopicsToRestore;
-import io.varve.broker.raft.PeerClient;
 import io.varve.broker.raft.PeerHandler;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
@@ -35,20 +31,14 @@ public final class ControllerLink {
 
     private final Controller local;
     private final Map<String, PeerHandler> handlers;
-    private final PeerView peers;
-    private final PeerClient client;
+    private final PeerRouter router;
 
     /// @param local this broker's own, active or not
-    public ControllerLink(Controller local, PeerView peers, PeerClient client) {
+    public ControllerLink(Controller local, PeerRouter router) {
         this.local = local;
         this.handlers = ControllerCalls.handlers(local);
-        this.peers = peers;
-        this.client = client;
-    }
-
-    /// What other brokers may ask this one, which answers when it is the controller.
-    public Map<String, PeerHandler> handlers() {
-        return handlers;
+        this.router = router;
+        router.serve(handlers);
     }
 
     /// Asks the controller, here or elsewhere.
@@ -56,28 +46,7 @@ public final class ControllerLink {
         PeerHandler handler = handlers.get(method);
         return local.active() && handler != null
                 ? handler.answer(request).toCompletableFuture()
-                : askOther(method, request, limit);
-    }
-
-    /// Asks the controller on another broker; when it is not known, everybody who may be it in
-    /// turn.
-    ///
-    /// @return fails when nobody answered as the controller
-    public CompletableFuture<byte[]> askOther(String method, byte[] request, Duration limit) {
-        return ask(method, request, limit, peers.controllers().iterator());
-    }
-
-    private CompletableFuture<byte[]> ask(
-            String method, byte[] request, Duration limit, Iterator<HostPort> left) {
-        if (!left.hasNext()) {
-            return CompletableFuture.failedFuture(
-                    new NotControllerException("no controller is known, or it does not answer"));
-        }
-        return client.ask(left.next().toString(), method, request, limit)
-                .exceptionallyCompose(error ->
-                        left.hasNext()
-                                ? ask(method, request, limit, left)
-                                : CompletableFuture.failedFuture(error));
+                : router.askOtherController(method, request, limit);
     }
 
     private static ApiError errorOf(Throwable failure) {
@@ -198,7 +167,7 @@ public final class ControllerLink {
     }
 
     private CompletableFuture<ApiError> ensure(NewTopic topic) {
-        if (peers.metadata().topic(topic.name()).isPresent()) {
+        if (router.view().metadata().topic(topic.name()).isPresent()) {
             return CompletableFuture.completedFuture(ApiError.NONE);
         }
         return createTopics(List.of(topic), false)

@@ -8,6 +8,8 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.kafka.common.Uuid;
 
 /// Writes and reads the bytes of what brokers ask each other. Stateless.
@@ -56,5 +58,14 @@ public final class PeerMessage {
     /// Reads what [#writePartition] wrote.
     public static PartitionId readPartition(DataInputStream in) throws IOException {
         return new PartitionId(new Uuid(in.readLong(), in.readLong()), in.readInt());
+    }
+
+    /// Reads items until the message ends.
+    public static <T> List<T> readAll(DataInputStream in, Reading<T> item) throws IOException {
+        List<T> items = new ArrayList<>();
+        while (in.available() > 0) {
+            items.add(item.from(in));
+        }
+        return items;
     }
 }

@@ -2,9 +2,12 @@
 package io.varve.broker.server;
 
 import io.varve.broker.cluster.BrokerExit;
+import io.varve.broker.cluster.SteadyClock;
 import io.varve.broker.config.BrokerConfig;
 import io.varve.broker.memory.MemoryBudget;
 import io.varve.broker.metrics.BrokerMetrics;
+import io.varve.broker.service.DelayTimer;
+import io.varve.broker.service.Jobs;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -28,7 +31,7 @@ final class Basics {
     final SteadyClock clock;
     final ExecutorService background = Executors.newVirtualThreadPerTaskExecutor();
     final BrokerMetrics metrics;
-    final BackgroundLoops loops;
+    final Jobs jobs;
     final DelayTimer timer;
     final CountDownLatch ready = new CountDownLatch(1);
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
@@ -40,8 +43,8 @@ final class Basics {
         this.surroundings = surroundings;
         clock = new SteadyClock(surroundings.clock(), System::nanoTime);
         metrics = new BrokerMetrics(clock);
-        loops = new BackgroundLoops(clock);
-        timer = new DelayTimer(loops.record("timer"));
+        jobs = new Jobs(clock);
+        timer = new DelayTimer(jobs.record("timer"));
         nodeId = config.node().nodeId();
         memory = MemoryBudget.ofThisProcess(config.network().queuedBytesMax());
         opened.push(background::shutdownNow);

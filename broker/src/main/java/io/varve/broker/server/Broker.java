@@ -8,37 +8,56 @@ import io.varve.broker.cluster.ShardRuntime;
 import io.varve.broker.cluster.ShardSet;
 import io.varve.broker.config.BrokerConfig;
 import io.varve.broker.config.HostPort;
-import io.varve.broker.http.BrokerAccess;
-import io.varve.broker.raft.PeerHandler;
+import io.varve.broker.feature.archive.ArchiveService;
+import io.varve.broker.feature.auditlog.AuditLogService;
+import io.varve.broker.feature.copy.CopyService;
+import io.varve.broker.feature.figures.TopicFiguresService;
+import io.varve.broker.feature.lag.LagService;
+import io.varve.broker.feature.link.LinkService;
+import io.varve.broker.feature.mount.MountService;
+import io.varve.broker.feature.point.RestorePointService;
+import io.varve.broker.feature.rebuild.RebuildService;
+import io.varve.broker.feature.rehearsal.RehearsalService;
+import io.varve.broker.feature.restore.TopicRestoreService;
+import io.varve.broker.feature.status.StatusService;
+import io.varve.broker.feature.undo.UndoService;
+import io.varve.broker.metadata.Capabilities;
+import io.varve.broker.metadata.Capability;
+import io.varve.broker.metrics.ShardMetrics;
 import io.varve.broker.raft.RaftMember;
+import io.varve.broker.service.BrokerContext;
+import io.varve.broker.service.Jobs;
+import io.varve.broker.service.OwnProgram;
+import io.varve.broker.service.Service;
 import io.varve.objectstore.ObjectStore;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// A running broker: a few assemblies ([BrokerParts]) and a list of [Service]s. [#start] builds it
 /// from the bucket up to the listeners; [#close] takes it down in reverse order, within 15 s.
 /// Thread-safe.
 public final class Broker implements AutoCloseable {
-    private static final List<Function<BrokerParts, Service>> SERVICES =
+    /// These wire parts of the core together.
+    private static final List<Function<BrokerParts, Service>> CORE =
             List.of(
                     ControllerService::new,
                     BucketService::new,
                     ClockService::new,
                     CredentialsService::new,
-                    ClientService::new,
-                    StatusService::new,
+                    MoveService::new);
+
+    /// A feature of this module is one line here. Features of other modules come with [#start].
+    private static final List<Function<BrokerContext, Service>> FEATURES =
+            List.of(
                     ArchiveService::new,
                     TopicFiguresService::new,
-                    ReportService::new,
-                    DebugService::new,
-                    MoveService::new,
                     RebuildService::new,
                     TopicRestoreService::new,
                     UndoService::new,
@@ -48,8 +67,7 @@ public final class Broker implements AutoCloseable {
                     CopyService::new,
                     LagService::new,
                     LinkService::new,
-                    AuditLogService::new,
-                    parts -> parts.basics().surroundings.console().apply(parts.access()));
+                    AuditLogService::new);
 
     private final BrokerParts parts;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -63,13 +81,10 @@ public final class Broker implements AutoCloseable {
             BrokerConfig config, String version, BrokerExit exit, Loggers loggers)
             throws BrokerStartException {
         return start(
-                config,
-                version,
-                exit,
-                Surroundings.real(loggers, Optional.empty(), Surroundings.NO_CONSOLE));
+                config, version, exit, Surroundings.real(loggers, Optional.empty(), List.of()));
     }
 
-    /// The same with the console.
+    /// The same with the features of other modules, such as the console.
     ///
     /// @param program starts rehearsals; empty where the broker is embedded
     public static Broker start(
@@ -78,9 +93,9 @@ public final class Broker implements AutoCloseable {
             BrokerExit exit,
             Loggers loggers,
             Optional<OwnProgram> program,
-            Function<BrokerAccess, Service> console)
+            List<Function<BrokerContext, Service>> features)
             throws BrokerStartException {
-        return start(config, version, exit, Surroundings.real(loggers, program, console));
+        return start(config, version, exit, Surroundings.real(loggers, program, features));
     }
 
     /// The same for a rehearsal: without retention, compaction, merging and collection.
@@ -112,24 +127,56 @@ public final class Broker implements AutoCloseable {
         this.parts = parts;
         Basics basics = parts.basics();
         ShardSet shards = parts.storage().shards;
-        List<Service> services = SERVICES.stream().map(make -> make.apply(parts)).toList();
+        List<Service> services = services(parts);
+        List<Capability> capabilities =
+                Stream.concat(
+                                Capabilities.ALL.stream(),
+                                services.stream()
+                                        .flatMap(service -> service.capabilities().stream()))
+                        .toList();
+        parts.controller().require(capabilities);
+        basics.metrics.memory(basics.memory);
         HostedShards hosted = new HostedShards(parts);
         for (ShardRuntime runtime : parts.storage().runtimes.all()) {
             hosted.listenTo(runtime);
         }
-        Map<String, PeerHandler> handlers = new HashMap<>();
-        services.forEach(service -> handlers.putAll(service.handlers()));
-        shards.start(handlers);
+        shards.start(parts.peers().handlers());
         parts.front()
                 .open(services.stream().flatMap(service -> service.routes().stream()).toList());
 
-        Joining joining = basics.keep(new Joining(parts));
+        Joining joining = basics.keep(new Joining(parts, capabilities));
         services.forEach(basics::keep);
-        BackgroundLoops loops = basics.keep(basics.loops);
-        services.forEach(service -> service.start(loops));
-        joining.start(loops, hosted);
-        basics.metrics.jobs(loops.names(), loops::lastSuccessMs, loops::isFailing);
+        Jobs jobs = basics.keep(basics.jobs);
+        services.forEach(service -> service.start(jobs));
+        joining.start(jobs, hosted);
+        basics.metrics.jobs(jobs.names(), jobs::lastSuccessMs, jobs::isFailing);
         shards.shards().values().forEach(hosted::makeRoom);
+    }
+
+    private static List<Service> services(BrokerParts parts) {
+        Basics basics = parts.basics();
+        Control control = parts.control();
+        List<Service> services = new ArrayList<>();
+        CORE.forEach(make -> services.add(make.apply(parts)));
+        FEATURES.forEach(make -> services.add(make.apply(parts)));
+        basics.surroundings.features().forEach(make -> services.add(make.apply(parts)));
+        basics.metrics.cluster(control.states);
+        basics.metrics.ready(() -> basics.notReady().isEmpty());
+        ShardMetrics.showDiverged(basics.metrics.registry(), parts.storage().diverged);
+        services.add(
+                new StatusService(
+                        parts,
+                        new StatusService.Core(
+                                control.states,
+                                control.duties,
+                                control.settings,
+                                parts.guard(),
+                                parts.storage().diverged,
+                                basics.clock,
+                                parts.credentials().security::ends),
+                        basics.surroundings.loggers(),
+                        List.copyOf(services)));
+        return services;
     }
 
     /// @return whether the broker serves within this time

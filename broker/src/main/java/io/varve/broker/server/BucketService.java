@@ -2,9 +2,13 @@
 package io.varve.broker.server;
 
 import io.varve.broker.cluster.DirectoryIdentity;
+import io.varve.broker.cluster.EncryptionWatch;
 import io.varve.broker.cluster.GenerationGuard;
+import io.varve.broker.cluster.Readiness;
 import io.varve.broker.peers.Hello;
 import io.varve.broker.raft.PeerHandler;
+import io.varve.broker.service.Jobs;
+import io.varve.broker.service.Service;
 import io.varve.manifest.generation.BrokerAlive;
 import io.varve.objectstore.governed.Priority;
 import java.time.Duration;
@@ -31,6 +35,7 @@ final class BucketService implements Service {
                 basics.clock);
         basics.metrics.reads(storage.reader.hotCounters(), storage.cold);
         basics.metrics.disk(storage.pressure);
+        control.router.serve(hello());
     }
 
     static GenerationGuard guard(Basics basics, Storage storage, FrontEnd front) {
@@ -51,8 +56,7 @@ final class BucketService implements Service {
     }
 
     /// Tells another broker which cluster and bucket this one has.
-    @Override
-    public Map<String, PeerHandler> handlers() {
+    private Map<String, PeerHandler> hello() {
         DirectoryIdentity identity = storage.identity;
         return Hello.handler(asker ->
                 new Hello(
@@ -69,13 +73,13 @@ final class BucketService implements Service {
     }
 
     @Override
-    public void start(BackgroundLoops loops) {
-        loops.repeat("generation-guard", GenerationGuard.CHECK_INTERVAL, guard::check);
-        loops.step(
+    public void start(Jobs jobs) {
+        jobs.repeat("generation-guard", GenerationGuard.CHECK_INTERVAL, guard::check);
+        jobs.step(
                 "encryption",
                 new EncryptionWatch(storage.bucket.encryption(), storage.identity.peerId())::step);
-        loops.step("locks", () -> storage.bucket.protection().step(control.controller.active()));
-        loops.step("disk-pressure", storage.pressure::step);
-        loops.repeat("idle-chunks", IDLE_CHUNKS_INTERVAL, storage.cold::dropIdle);
+        jobs.step("locks", () -> storage.bucket.protection().step(control.controller.active()));
+        jobs.step("disk-pressure", storage.pressure::step);
+        jobs.repeat("idle-chunks", IDLE_CHUNKS_INTERVAL, storage.cold::dropIdle);
     }
 }

@@ -4,6 +4,7 @@ package io.varve.broker.server;
 import io.varve.archiver.StoreVerification;
 import io.varve.broker.cluster.BrokerStartException;
 import io.varve.broker.cluster.BucketChange;
+import io.varve.broker.cluster.BucketProtection;
 import io.varve.broker.cluster.ClusterOpening;
 import io.varve.broker.cluster.ClusterOpening.BrokerPlace;
 import io.varve.broker.cluster.ClusterOpening.Opened;

@@ -2,6 +2,9 @@
 package io.varve.broker.server;
 
 import io.varve.broker.cluster.ShardSet;
+import io.varve.broker.cluster.SteadyClock;
+import io.varve.broker.service.Jobs;
+import io.varve.broker.service.Service;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.governed.Priority;
@@ -34,8 +37,8 @@ final class ClockService implements Service, SteadyClock.Witness {
     }
 
     @Override
-    public void start(BackgroundLoops loops) {
-        loops.repeat(
+    public void start(Jobs jobs) {
+        jobs.repeat(
                 "clock",
                 INTERVAL,
                 () -> {

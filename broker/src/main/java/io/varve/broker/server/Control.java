@@ -13,9 +13,6 @@ import io.varve.broker.cluster.ShardSet;
 import io.varve.broker.cluster.ShippedDeletions;
 import io.varve.broker.cluster.Ticks;
 import io.varve.broker.config.BrokerConfig;
-import io.varve.broker.link.KeptKeys;
-import io.varve.broker.link.LinkKeys;
-import io.varve.broker.link.ProgressCalls;
 import io.varve.broker.metadata.ClusterMetadata;
 import io.varve.broker.metadata.Controller;
 import io.varve.broker.metadata.ControllerPorts;
@@ -24,6 +21,7 @@ import io.varve.broker.metadata.SettingsChanges;
 import io.varve.broker.metadata.ShardMetadataLog;
 import io.varve.broker.peers.ControllerLink;
 import io.varve.broker.peers.MetadataCopies;
+import io.varve.broker.peers.PeerRouter;
 import io.varve.broker.peers.PeerView;
 import io.varve.broker.peers.SettingsCalls;
 import io.varve.broker.peers.ShardLeaders;
@@ -34,13 +32,12 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.types.Password;
-import org.apache.kafka.server.config.DelegationTokenManagerConfigs;
 
 /// The controller and this broker's ways to it and to the leaders of shards. Thread-safe.
 final class Control {
     final NodeCluster cluster;
     final PeerView view;
+    final PeerRouter router;
     final Controller controller;
     final ControllerLink link;
     final PeerForwarding forwarding;
@@ -51,11 +48,6 @@ final class Control {
     final ShardLease lease;
     final ClusterRaft raft;
     final ClusterStates states;
-    final ProgressCalls linkProgress;
-    final LinkKeys linkKeys;
-
-    /// The problems of links, a line each; empty unless this broker is the controller.
-    volatile List<String> linkTroubles = List.of();
 
     Control(Basics basics, Storage storage) {
         BrokerConfig config = basics.config;
@@ -65,6 +57,12 @@ final class Control {
         PeerClient peers = storage.peers;
         cluster = new NodeCluster(identity.nodeId(), identity.clusterId(), metadata, shards);
         view = new PeerView(basics.nodeId, metadata, config.node().seeds(), cluster::controllerId);
+        router =
+                new PeerRouter(
+                        new ShardLeaders(shards.dataShards(), view),
+                        peers,
+                        this::isController,
+                        basics.background);
         controller =
                 basics.keep(
                         new Controller(
@@ -78,14 +76,14 @@ final class Control {
                                         new ShardLink(shards.dataShards(), view, peers),
                                         new ShippedDeletions(
                                                 storage.runtimes.metadata().archiving()),
-                                        new MetadataCopies(view, peers),
+                                        new MetadataCopies(router),
                                         basics.clock,
                                         System::nanoTime,
                                         Uuid::randomUuid)));
-        link = new ControllerLink(controller, view, peers);
+        link = new ControllerLink(controller, router);
         forwarding = new PeerForwarding(controller::active);
-        forwarding.through(link);
-        settings = new SettingsCalls(new SettingsChanges(controller), link);
+        forwarding.through(router);
+        settings = new SettingsCalls(new SettingsChanges(controller), router);
         duties =
                 new LeaderDuties(
                         basics.nodeId,
@@ -105,9 +103,7 @@ final class Control {
                                 storage.runtimes,
                                 basics.clock,
                                 new SecureRandom()),
-                        new ShardLeaders(shards.dataShards(), view),
-                        peers,
-                        link,
+                        router,
                         Duration.ofMillis(config.archive().intervalMs()));
         archiveWaits =
                 new ArchiveWaits(
@@ -115,35 +111,23 @@ final class Control {
                         storage.policies,
                         storage.runtimes,
                         ticks,
-                        link,
+                        router,
                         basics.timer.executor(),
                         basics.metrics.archiveWaits());
         lease =
                 new ShardLease(
                         metadata,
                         storage.runtimes,
-                        link,
+                        router,
                         storage.store(Priority.JOURNAL),
                         System::nanoTime);
-        raft = new ClusterRaft(shards, duties, view, peers);
-        linkProgress = new ProgressCalls(new ShardLeaders(shards.dataShards(), view), peers);
-        Password tokenKey =
-                new DelegationTokenManagerConfigs(config.security()).delegationTokenSecretKey();
-        var keptKeys =
-                new KeptKeys(
-                        config.archive().bucketSettings().encryptionKeyFile(),
-                        tokenKey == null ? "" : tokenKey.value(),
-                        identity.clusterId());
-        linkKeys =
-                new LinkKeys(
-                        storage.directory.linkKeys(),
-                        keptKeys,
-                        view,
-                        peers,
-                        basics.background,
-                        basics.clock);
+        raft = new ClusterRaft(shards, duties, router);
         states =
                 new ClusterStates(
                         cluster, shards, config.listeners().advertised().getFirst().name());
+    }
+
+    private boolean isController() {
+        return controller.active();
     }
 }

@@ -6,6 +6,8 @@ import io.varve.broker.metadata.FirstUsers;
 import io.varve.broker.metadata.TokenChanges;
 import io.varve.broker.metadata.UserChanges;
 import io.varve.broker.security.DelegationTokens;
+import io.varve.broker.service.Jobs;
+import io.varve.broker.service.Service;
 import java.time.Duration;
 
 /// Renews certificates, makes the first users, and removes expired delegation tokens.
@@ -14,16 +16,16 @@ record CredentialsService(BrokerParts parts) implements Service {
     private static final Duration FIRST_USERS_INTERVAL = Duration.ofSeconds(1);
 
     @Override
-    public void start(BackgroundLoops loops) {
+    public void start(Jobs jobs) {
         Credentials credentials = parts.credentials();
-        loops.repeat("certificates", CERTIFICATES_INTERVAL, credentials.security::renew);
-        credentials.firstUsers.ifPresent(first ->
-                loops.repeat("first-users", FIRST_USERS_INTERVAL, () -> !haveUsers(first)));
+        jobs.repeat("certificates", CERTIFICATES_INTERVAL, credentials.security::renew);
+        credentials.firstUsers.ifPresent(
+                first -> jobs.repeat("first-users", FIRST_USERS_INTERVAL, () -> !haveUsers(first)));
         DelegationTokens tokens = credentials.tokens;
         if (tokens.enabled()) {
             var changes =
                     new TokenChanges(parts.control().controller, tokens, parts.basics().clock);
-            loops.every(
+            jobs.every(
                     "expired-tokens",
                     Duration.ofMillis(tokens.settings().delegationTokenExpiryCheckIntervalMs()),
                     () -> {

@@ -6,7 +6,9 @@ import io.varve.broker.cluster.ShardLeaving;
 import io.varve.broker.cluster.ShardRuntime;
 import io.varve.broker.cluster.ShardRuntimes;
 import io.varve.broker.cluster.ShardSet;
+import io.varve.broker.cluster.TopicLocalRetention;
 import io.varve.broker.metrics.BrokerMetrics;
+import io.varve.broker.service.Jobs;
 import io.varve.manifest.ShardId;
 import java.io.IOException;
 import java.util.Set;
@@ -17,7 +19,7 @@ final class HostedShards {
     private final BrokerParts parts;
     private final ShardSet shards;
     private final ShardRuntimes runtimes;
-    private final BackgroundLoops loops;
+    private final Jobs jobs;
     private final BrokerMetrics metrics;
     private final TopicLocalRetention retention;
 
@@ -26,7 +28,7 @@ final class HostedShards {
         Storage storage = parts.storage();
         shards = storage.shards;
         runtimes = storage.runtimes;
-        loops = parts.basics().loops;
+        jobs = parts.basics().jobs;
         metrics = parts.basics().metrics;
         retention =
                 new TopicLocalRetention(
@@ -61,8 +63,8 @@ final class HostedShards {
     /// Begins to free the local disk of a shard.
     void makeRoom(ShardSet.Opened shard) {
         String job = retentionJob(shard.shard().id());
-        loops.step(job, shard.retention(retention, parts.basics().clock));
-        metrics.jobs(Set.of(job), loops::lastSuccessMs, loops::isFailing);
+        jobs.step(job, shard.retention(retention, parts.basics().clock));
+        metrics.jobs(Set.of(job), jobs::lastSuccessMs, jobs::isFailing);
     }
 
     /// Closes a shard that goes on without this broker, or was deleted, and deletes its files.
@@ -77,7 +79,7 @@ final class HostedShards {
 
     private void end(ShardId id, ShardLeaving.Closer closer) throws IOException {
         try {
-            loops.end(retentionJob(id));
+            jobs.end(retentionJob(id));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while a shard was closed: shard=" + id, e);

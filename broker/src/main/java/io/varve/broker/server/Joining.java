@@ -3,16 +3,21 @@ package io.varve.broker.server;
 
 import io.varve.broker.cluster.ClusterMembership;
 import io.varve.broker.cluster.DirectoryIdentity;
+import io.varve.broker.cluster.Readiness;
 import io.varve.broker.cluster.SeedWatch;
 import io.varve.broker.cluster.SettingsArchiving;
 import io.varve.broker.cluster.ShardHosting;
 import io.varve.broker.cluster.ShardLeaving;
 import io.varve.broker.config.HostPort;
 import io.varve.broker.metadata.BrokerIdentity;
+import io.varve.broker.metadata.Capability;
 import io.varve.broker.metadata.ClusterMetadata;
 import io.varve.broker.metadata.SettingsChanges;
 import io.varve.broker.raft.RaftMember;
+import io.varve.broker.service.Jobs;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
 /// Makes a broker a member of its cluster: registers it, hosts the shards that it is given, and
@@ -28,7 +33,7 @@ final class Joining implements AutoCloseable {
     private final ClusterMembership membership;
 
     /// The listeners must be bound.
-    Joining(BrokerParts parts) {
+    Joining(BrokerParts parts, List<Capability> capabilities) {
         basics = parts.basics();
         storage = parts.storage();
         control = parts.control();
@@ -46,17 +51,20 @@ final class Joining implements AutoCloseable {
                                 identity.peerUuid(),
                                 new HostPort(raft.host(), raft.port()),
                                 basics.config.node().rack(),
-                                front.listeners().advertised()),
+                                front.listeners().advertised(),
+                                capabilities.stream()
+                                        .map(Capability::name)
+                                        .collect(Collectors.toSet())),
                         storage.metadata,
                         () -> storage.seeds.twin(identity.peerId()),
                         basics::stop);
     }
 
     /// @param hosted opens and closes shards
-    void start(BackgroundLoops loops, HostedShards hosted) {
+    void start(Jobs jobs, HostedShards hosted) {
         DirectoryIdentity identity = storage.identity;
         ClusterMetadata metadata = storage.metadata;
-        loops.step("membership", membership::step);
+        jobs.step("membership", membership::step);
         var settings =
                 new SettingsArchiving(
                         basics.config,
@@ -65,7 +73,7 @@ final class Joining implements AutoCloseable {
                         new SettingsChanges(control.controller),
                         control.settings,
                         basics.clock);
-        loops.step("settings", settings::step);
+        jobs.step("settings", settings::step);
         var leaving =
                 new ShardLeaving(
                         identity,
@@ -83,7 +91,7 @@ final class Joining implements AutoCloseable {
                         hosted::open,
                         leaving,
                         membership::registered);
-        loops.repeat(
+        jobs.repeat(
                 "shard-hosting",
                 Duration.ZERO,
                 () -> {
@@ -103,10 +111,10 @@ final class Joining implements AutoCloseable {
                         () -> metadata.image().cluster().brokers().size() <= 1,
                         basics::stop,
                         System::nanoTime);
-        loops.step("seeds", watch::step);
-        loops.repeat("start", START_LOOK, () -> !nowReady(readiness));
+        jobs.step("seeds", watch::step);
+        jobs.repeat("start", START_LOOK, () -> !nowReady(readiness));
         if (front.knowsUsers()) {
-            loops.repeat("users", START_LOOK, () -> !nowServing());
+            jobs.repeat("users", START_LOOK, () -> !nowServing());
         }
     }
 

@@ -6,12 +6,10 @@ import io.varve.broker.metadata.ClusterMetadata;
 import io.varve.broker.metadata.Controller;
 import io.varve.broker.metadata.PartitionMoves;
 import io.varve.broker.metadata.SelfBalance;
-import io.varve.broker.peers.PeerView;
-import io.varve.broker.peers.ShardLeaders;
-import io.varve.broker.raft.PeerHandler;
+import io.varve.broker.service.Jobs;
+import io.varve.broker.service.Service;
 import io.varve.objectstore.governed.Priority;
 import java.time.Duration;
-import java.util.Map;
 
 /// Moves partitions into new shards: when an operator asks, and to give a new broker its part.
 final class MoveService implements Service {
@@ -23,25 +21,18 @@ final class MoveService implements Service {
     MoveService(BrokerParts parts) {
         this.parts = parts;
         Storage storage = parts.storage();
-        PeerView view = parts.control().view;
+
         splitting =
                 new ShardSplitting(
                         storage.identity.clusterId(),
                         storage.store(Priority.JOURNAL),
                         storage.runtimes,
-                        new ShardLeaders(storage.shards.dataShards(), view),
-                        view,
-                        storage.peers,
+                        parts.peers(),
                         parts.basics().background);
     }
 
     @Override
-    public Map<String, PeerHandler> handlers() {
-        return splitting.handlers();
-    }
-
-    @Override
-    public void start(BackgroundLoops loops) {
+    public void start(Jobs jobs) {
         Controller controller = parts.control().controller;
         ClusterMetadata metadata = parts.storage().metadata;
         var moves =
@@ -51,11 +42,11 @@ final class MoveService implements Service {
                         splitting,
                         parts.storage().identity.generation(),
                         System::nanoTime);
-        loops.every("partition-moves", DRIVE_INTERVAL, moves::drive);
+        jobs.every("partition-moves", DRIVE_INTERVAL, moves::drive);
         Duration interval = Duration.ofMillis(parts.basics().config.topics().balanceIntervalMs());
         if (!interval.isZero()) {
             var balance = new SelfBalance(controller, metadata, interval, System::nanoTime);
-            loops.every("balance", interval.dividedBy(4), balance::look);
+            jobs.every("balance", interval.dividedBy(4), balance::look);
         }
     }
 }

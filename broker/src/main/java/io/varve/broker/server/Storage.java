@@ -16,6 +16,7 @@ import io.varve.broker.cluster.SeedSearch;
 import io.varve.broker.cluster.ShardFolders;
 import io.varve.broker.cluster.ShardRuntimes;
 import io.varve.broker.cluster.ShardSet;
+import io.varve.broker.cluster.TopicArchivePolicies;
 import io.varve.broker.cold.ColdTier;
 import io.varve.broker.config.BrokerConfig;
 import io.varve.broker.config.Endpoint;
@@ -27,7 +28,6 @@ import io.varve.broker.log.FrameMemory;
 import io.varve.broker.memory.MemoryBudget.Part;
 import io.varve.broker.metadata.ClusterMetadata;
 import io.varve.broker.metadata.TopicPolicies;
-import io.varve.broker.mount.MountReport;
 import io.varve.broker.network.UnsentMemory;
 import io.varve.broker.raft.PeerClient;
 import io.varve.broker.raft.PeerTls;
@@ -39,8 +39,6 @@ import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.governed.Priority;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -61,9 +59,6 @@ final class Storage {
     final DivergedReplicas diverged;
     final PartitionReader reader;
     final DiskPressure pressure;
-
-    /// This broker's part in mounted topics.
-    volatile Supplier<List<MountReport>> mounts = List::of;
 
     private final Basics basics;
 

@@ -3,12 +3,15 @@ package io.varve.broker.server;
 
 import io.varve.broker.api.Loggers;
 import io.varve.broker.disk.DiskMeter;
-import io.varve.broker.http.BrokerAccess;
+import io.varve.broker.service.BrokerContext;
+import io.varve.broker.service.OwnProgram;
+import io.varve.broker.service.Service;
 import io.varve.objectstore.ObjectStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -18,7 +21,7 @@ import java.util.function.UnaryOperator;
 ///
 /// @param bucket put around the store that the configuration names
 /// @param program starts scheduled rehearsals; empty where the broker is embedded
-/// @param console makes the pages and the API over the operations; they live in modules above
+/// @param features make the services of other modules
 /// @param isCopy whether the bucket is a rehearsal's copy of another cluster's
 /// @param clock the machine's
 record Surroundings(
@@ -26,10 +29,9 @@ record Surroundings(
         Disks disks,
         Loggers loggers,
         Optional<OwnProgram> program,
-        Function<BrokerAccess, Service> console,
+        List<Function<BrokerContext, Service>> features,
         boolean isCopy,
         InstantSource clock) {
-    static final Function<BrokerAccess, Service> NO_CONSOLE = _ -> new Service() {};
 
     Surroundings(UnaryOperator<ObjectStore> bucket, Disks disks) {
         this(
@@ -37,7 +39,7 @@ record Surroundings(
                 disks,
                 Loggers.none(),
                 Optional.empty(),
-                NO_CONSOLE,
+                List.of(),
                 false,
                 InstantSource.system());
     }
@@ -48,7 +50,7 @@ record Surroundings(
     }
 
     static Surroundings real() {
-        return real(Loggers.none(), Optional.empty(), NO_CONSOLE);
+        return real(Loggers.none(), Optional.empty(), List.of());
     }
 
     static Surroundings ofCopy(ObjectStore copy) {
@@ -57,7 +59,7 @@ record Surroundings(
                 real().disks(),
                 Loggers.none(),
                 Optional.empty(),
-                NO_CONSOLE,
+                List.of(),
                 true,
                 InstantSource.system());
     }
@@ -65,13 +67,13 @@ record Surroundings(
     static Surroundings real(
             Loggers loggers,
             Optional<OwnProgram> program,
-            Function<BrokerAccess, Service> console) {
+            List<Function<BrokerContext, Service>> features) {
         return new Surroundings(
                 UnaryOperator.identity(),
                 directory -> DiskMeter.of(Files.getFileStore(directory)),
                 loggers,
                 program,
-                console,
+                features,
                 false,
                 InstantSource.system());
     }

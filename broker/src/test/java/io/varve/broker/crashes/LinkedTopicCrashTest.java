@@ -6,8 +6,7 @@ import static io.varve.broker.crashes.CopiedPartition.NAME;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.varve.broker.http.TopicRestoreRoutes;
-import io.varve.broker.http.TopicRestoreView;
+import io.varve.broker.feature.restore.TopicRestoreRoutes;
 import io.varve.broker.metadata.LinkedRows;
 import io.varve.broker.server.RunningBroker;
 import io.varve.broker.shard.MadeUpSource;
@@ -15,6 +14,7 @@ import io.varve.manifest.batch.BatchHeader;
 import io.varve.manifest.batch.Batches;
 import io.varve.manifest.metadata.LinkedTopic;
 import io.varve.manifest.state.ProducerState;
+import io.varve.manifest.whole.Json;
 import io.varve.objectstore.ObjectStore;
 import io.varve.recovery.Finding;
 import io.varve.recovery.audit.Audit;
@@ -244,7 +244,7 @@ class LinkedTopicCrashTest {
                                                 + "test/run"))
                         .POST(
                                 HttpRequest.BodyPublishers.ofByteArray(
-                                        TopicRestoreView.JSON.writeValueAsBytes(wanted)))
+                                        Json.LENIENT.writeValueAsBytes(wanted)))
                         .build();
         try (HttpClient http = HttpClient.newHttpClient()) {
             HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());

@@ -4,11 +4,11 @@ package io.varve.broker.crashes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.broker.http.MountRoutes;
-import io.varve.broker.peers.PeerJson;
+import io.varve.broker.feature.mount.MountRoutes;
 import io.varve.broker.server.RunningBroker;
 import io.varve.broker.shard.MadeUpSource;
 import io.varve.manifest.metadata.MountRow;
+import io.varve.manifest.whole.Json;
 import io.varve.objectstore.ObjectBody;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
@@ -243,7 +243,7 @@ class MountedTopicCrashTest {
                                                             + "/mounted"))
                                     .POST(
                                             HttpRequest.BodyPublishers.ofByteArray(
-                                                    PeerJson.write(mount)))
+                                                    Json.LENIENT.writeValueAsBytes(mount)))
                                     .build(),
                             HttpResponse.BodyHandlers.ofString())
                     .body();

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.varve.broker.http.TopicRestoreRoutes;
-import io.varve.broker.http.TopicRestoreView;
+import io.varve.broker.feature.restore.TopicRestoreRoutes;
 import io.varve.manifest.batch.Batches;
+import io.varve.manifest.whole.Json;
 import io.varve.objectstore.ObjectStore;
 import io.varve.recovery.content.PartitionContent;
 import io.varve.recovery.content.PartitionPlan;
@@ -141,7 +141,7 @@ class TopicRestoreCrashTest {
                                         "http://" + address + TopicRestoreRoutes.PATH + "test/run"))
                         .POST(
                                 HttpRequest.BodyPublishers.ofByteArray(
-                                        TopicRestoreView.JSON.writeValueAsBytes(wanted)))
+                                        Json.LENIENT.writeValueAsBytes(wanted)))
                         .build();
         try (HttpClient http = HttpClient.newHttpClient()) {
             HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());

@@ -2,7 +2,7 @@
 package io.varve.broker.crashes;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.varve.broker.undo.UndoRequest;
+import io.varve.broker.feature.undo.UndoRequest;
 import io.varve.manifest.metadata.HiddenStretch;
 import java.io.IOException;
 import java.time.Duration;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.broker.audit.AuditLog;
 import io.varve.broker.config.BrokerConfig;
 import io.varve.broker.config.ConfigSources;
+import io.varve.broker.feature.status.AdminRoutes;
 import io.varve.broker.network.RefusalLog;
 import io.varve.broker.security.ListenerSecurity;
 import io.varve.broker.security.TestCertificates;

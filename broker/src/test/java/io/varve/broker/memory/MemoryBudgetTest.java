@@ -4,8 +4,8 @@ package io.varve.broker.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.broker.memory.MemoryBudget.Part;
-import java.util.EnumSet;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,8 +18,10 @@ class MemoryBudgetTest {
     void thePartsLeaveAQuarterOfTheHeap(long heapMib) {
         MemoryBudget budget = new MemoryBudget(heapMib * MIB, OptionalLong.empty());
 
+        budget.watch(new Part("of_features", 2, 2 * MIB, 48 * MIB), () -> 0);
         long inHeap =
-                EnumSet.complementOf(EnumSet.of(Part.REQUESTS, Part.READ_AHEAD)).stream()
+                budget.parts().stream()
+                        .filter(part -> !Set.of(Part.REQUESTS, Part.READ_AHEAD).contains(part))
                         .mapToLong(budget::limit)
                         .sum();
 

@@ -55,11 +55,11 @@ class ArchiveAckSupportTest extends ControllerWorld {
         Controller controller = started(1);
         BrokerIdentity second = broker(2, 2);
         join(controller.registerBroker(older(second)));
-        assertThat(DirectSegmentSupport.isInAll(metadata.image())).isFalse();
+        assertThat(Capabilities.PACKS_2.isInAll(metadata.image())).isFalse();
 
         join(controller.registerBroker(second));
 
-        assertThat(DirectSegmentSupport.isInAll(metadata.image())).isTrue();
+        assertThat(Capabilities.PACKS_2.isInAll(metadata.image())).isTrue();
     }
 
     @Test

@@ -4,7 +4,7 @@ package io.varve.broker.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.varve.broker.http.LagRoutes;
+import io.varve.broker.feature.lag.LagRoutes;
 import io.varve.broker.metadata.LinkChanges;
 import io.varve.broker.security.CertificateAuthority.Issued;
 import io.varve.broker.security.TestCertificates;

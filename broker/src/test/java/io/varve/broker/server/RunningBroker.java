@@ -113,7 +113,7 @@ public final class RunningBroker implements AutoCloseable {
                         Surroundings.real().disks(),
                         Loggers.none(),
                         Optional.empty(),
-                        Surroundings.NO_CONSOLE,
+                        List.of(),
                         false,
                         clock));
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.archiver.ArchivePolicies;
 import io.varve.archiver.ArchiveSettings;
+import io.varve.broker.cluster.TopicArchivePolicies;
 import io.varve.broker.config.BrokerConfig;
 import io.varve.broker.config.ConfigSources;
 import io.varve.broker.config.TopicConfigs;

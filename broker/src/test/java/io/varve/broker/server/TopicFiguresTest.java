@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.varve.broker.http.TopicFiguresView;
-import io.varve.broker.http.TopicFiguresView.BrokerTopics;
-import io.varve.broker.http.TopicFiguresView.LedFigures;
+import io.varve.broker.feature.figures.TopicFiguresView;
+import io.varve.broker.feature.figures.TopicFiguresView.BrokerTopics;
+import io.varve.broker.feature.figures.TopicFiguresView.LedFigures;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;

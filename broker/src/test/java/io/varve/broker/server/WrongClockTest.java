@@ -4,6 +4,7 @@ package io.varve.broker.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.varve.broker.cluster.SteadyClock;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.memory.MemoryObjectStore;
 import io.varve.recovery.restore.RecoveryPlanner;

@@ -3,8 +3,8 @@ package io.varve.cli.cluster;
 
 import io.varve.admin.CommandFailure;
 import io.varve.admin.cluster.Shards;
-import io.varve.broker.http.RebuildView.Rebuild;
-import io.varve.broker.http.RebuildView.State;
+import io.varve.broker.feature.rebuild.RebuildView.Rebuild;
+import io.varve.broker.feature.rebuild.RebuildView.State;
 import io.varve.cli.shell.ClusterAccess;
 import io.varve.cli.shell.Confirmation;
 import io.varve.cli.shell.ExitCode;

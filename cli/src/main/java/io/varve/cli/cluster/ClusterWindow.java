@@ -3,9 +3,9 @@ package io.varve.cli.cluster;
 
 import io.varve.admin.CommandFailure;
 import io.varve.admin.cluster.RestoreWindows;
-import io.varve.broker.http.WindowRoutes;
-import io.varve.broker.http.WindowRoutes.TopicWindow;
-import io.varve.broker.http.WindowRoutes.Windows;
+import io.varve.broker.feature.status.WindowRoutes;
+import io.varve.broker.feature.status.WindowRoutes.TopicWindow;
+import io.varve.broker.feature.status.WindowRoutes.Windows;
 import io.varve.cli.shell.ClusterAccess;
 import io.varve.cli.shell.Confirmation;
 import io.varve.cli.shell.ExitCode;

@@ -3,7 +3,7 @@ package io.varve.cli.data;
 
 import io.varve.admin.CommandFailure;
 import io.varve.admin.topics.Mounts;
-import io.varve.broker.mount.MountStatus;
+import io.varve.broker.feature.mount.MountStatus;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.varve.cli.link;
 
 import io.varve.admin.CommandFailure;
 import io.varve.admin.links.Links;
-import io.varve.broker.http.LinkRoutes;
-import io.varve.broker.link.LinkStatus;
+import io.varve.broker.feature.link.LinkRoutes;
+import io.varve.broker.feature.link.LinkStatus;
 import io.varve.cli.shell.ClusterAccess;
 import io.varve.cli.shell.Confirmation;
 import io.varve.cli.shell.ExitCode;

@@ -3,7 +3,7 @@ package io.varve.cli.link;
 
 import io.varve.admin.CommandFailure;
 import io.varve.admin.links.Links;
-import io.varve.broker.link.LinkStatus;
+import io.varve.broker.feature.link.LinkStatus;
 import io.varve.cli.shell.ClusterAccess;
 import io.varve.cli.shell.ExitCode;
 import io.varve.cli.shell.Output;

@@ -2,7 +2,7 @@
 package io.varve.cli.link;
 
 import io.varve.admin.CommandFailure;
-import io.varve.broker.link.LinkStatus;
+import io.varve.broker.feature.link.LinkStatus;
 import io.varve.cli.shell.Output;
 import io.varve.cli.shell.SourceConfig;
 import io.varve.cli.shell.Table;

@@ -2,7 +2,7 @@
 package io.varve.cli.recover;
 
 import io.varve.admin.CommandFailure;
-import io.varve.broker.undo.UndoRequest;
+import io.varve.broker.feature.undo.UndoRequest;
 import io.varve.cli.shell.BucketAccess;
 import io.varve.cli.shell.ClusterAccess;
 import io.varve.cli.shell.Confirmation;

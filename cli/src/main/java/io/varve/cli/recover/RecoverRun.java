@@ -6,7 +6,7 @@ import io.varve.admin.recovery.ClusterRestore;
 import io.varve.admin.recovery.RetentionView;
 import io.varve.admin.recovery.RunView;
 import io.varve.broker.config.HostPort;
-import io.varve.broker.undo.UndoRequest;
+import io.varve.broker.feature.undo.UndoRequest;
 import io.varve.cli.shell.BucketAccess;
 import io.varve.cli.shell.ClusterAccess;
 import io.varve.cli.shell.Confirmation;

@@ -9,7 +9,7 @@ import io.varve.admin.recovery.PlanView.Partition;
 import io.varve.admin.recovery.PlanView.Topic;
 import io.varve.admin.recovery.RunView;
 import io.varve.admin.recovery.TopicRunView;
-import io.varve.broker.http.TopicRestoreView;
+import io.varve.broker.feature.restore.TopicRestoreView;
 import io.varve.cli.shell.Table;
 import io.varve.recovery.restore.RecoveryPlan;
 import java.util.List;

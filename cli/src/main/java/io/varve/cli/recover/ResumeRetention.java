@@ -3,7 +3,7 @@ package io.varve.cli.recover;
 
 import io.varve.admin.BrokerApi;
 import io.varve.admin.CommandFailure;
-import io.varve.broker.http.RetentionRoutes;
+import io.varve.broker.feature.status.RetentionRoutes;
 import io.varve.cli.shell.ClusterAccess;
 import io.varve.cli.shell.Confirmation;
 import io.varve.cli.shell.ExitCode;

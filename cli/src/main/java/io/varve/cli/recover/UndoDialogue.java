@@ -3,9 +3,9 @@ package io.varve.cli.recover;
 
 import io.varve.admin.CommandFailure;
 import io.varve.admin.recovery.RecordUndo;
+import io.varve.broker.feature.undo.UndoReport;
+import io.varve.broker.feature.undo.UndoRequest;
 import io.varve.broker.http.AdminView.ClusterInfo;
-import io.varve.broker.undo.UndoReport;
-import io.varve.broker.undo.UndoRequest;
 import io.varve.cli.shell.BucketAccess;
 import io.varve.cli.shell.ClusterAccess;
 import io.varve.cli.shell.Confirmation;

@@ -10,6 +10,7 @@ import io.varve.cli.shell.ExitCode;
 import io.varve.cli.shell.ThisProgram;
 import io.varve.console.Console;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -66,7 +67,7 @@ final class BrokerRun {
                             new ProcessExit(stopped),
                             new LogbackLoggers(),
                             Optional.of(ThisProgram::shortLived),
-                            Console::of);
+                            List.of(Console::of));
         } catch (BrokerStartException e) {
             throw new CommandFailure(String.valueOf(e.getMessage()), e);
         }

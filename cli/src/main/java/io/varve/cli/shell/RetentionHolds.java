@@ -3,8 +3,8 @@ package io.varve.cli.shell;
 
 import io.varve.admin.BrokerApi;
 import io.varve.admin.CommandFailure;
-import io.varve.broker.http.RetentionRoutes;
-import io.varve.broker.http.RetentionRoutes.RetentionState;
+import io.varve.broker.feature.status.RetentionRoutes;
+import io.varve.broker.feature.status.RetentionRoutes.RetentionState;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -3,8 +3,8 @@ package io.varve.cli.topic;
 
 import io.varve.admin.CommandFailure;
 import io.varve.admin.topics.Mounts;
-import io.varve.broker.http.MountRoutes;
-import io.varve.broker.mount.MountStatus;
+import io.varve.broker.feature.mount.MountRoutes;
+import io.varve.broker.feature.mount.MountStatus;
 import io.varve.cli.shell.ClusterAccess;
 import io.varve.cli.shell.ExitCode;
 import io.varve.cli.shell.Output;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.cli.topic;
 
-import io.varve.broker.mount.MountStatus;
+import io.varve.broker.feature.mount.MountStatus;
 import io.varve.cli.shell.Table;
 import java.util.List;
 import java.util.Objects;

@@ -3,7 +3,7 @@ package io.varve.cli.topic;
 
 import io.varve.admin.CommandFailure;
 import io.varve.admin.topics.Mounts;
-import io.varve.broker.mount.MountStatus;
+import io.varve.broker.feature.mount.MountStatus;
 import io.varve.cli.shell.ClusterAccess;
 import io.varve.cli.shell.ExitCode;
 import io.varve.cli.shell.Output;

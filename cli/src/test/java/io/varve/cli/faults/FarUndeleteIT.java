@@ -4,7 +4,7 @@ package io.varve.cli.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.varve.broker.http.TopicRestoreRoutes;
+import io.varve.broker.feature.restore.TopicRestoreRoutes;
 import io.varve.broker.metadata.TopicToRestore;
 import io.varve.broker.metadata.TopicsToRestore;
 import io.varve.cli.durability.BrokerNode;

@@ -11,7 +11,7 @@ import io.varve.admin.recovery.PlanView.Found;
 import io.varve.admin.recovery.Rpo;
 import io.varve.admin.recovery.RunView;
 import io.varve.admin.recovery.TopicRunView;
-import io.varve.broker.http.TopicRestoreView;
+import io.varve.broker.feature.restore.TopicRestoreView;
 import io.varve.cli.Run;
 import io.varve.manifest.ShardId;
 import io.varve.manifest.generation.BrokerAlive;

@@ -3,13 +3,13 @@ package io.varve.console.bucket;
 
 import io.varve.admin.bucket.SparingStore;
 import io.varve.broker.config.BrokerConfig;
-import io.varve.broker.http.BrokerAccess;
 import io.varve.broker.http.FreeText;
 import io.varve.broker.http.Route;
 import io.varve.console.site.Problem;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
 import io.varve.objectstore.StorePrices;
+import io.varve.objectstore.governed.Priority;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +46,9 @@ public final class BucketSection {
     /// The bucket for one piece of long work.
     static SparingStore spared(Site site) {
         return new SparingStore(
-                site.broker().map(BrokerAccess::backgroundBucket).orElse(site.bucket()),
+                site.broker()
+                        .map(broker -> broker.bucket(Priority.BACKGROUND))
+                        .orElse(site.bucket()),
                 site.broker().isPresent());
     }
 

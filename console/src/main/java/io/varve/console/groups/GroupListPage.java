@@ -3,8 +3,8 @@ package io.varve.console.groups;
 
 import io.varve.admin.CommandFailure;
 import io.varve.admin.groups.GroupLags;
-import io.varve.broker.lag.GroupOrder;
-import io.varve.broker.lag.GroupQuery;
+import io.varve.broker.feature.lag.GroupOrder;
+import io.varve.broker.feature.lag.GroupQuery;
 import io.varve.console.site.Paging;
 import io.varve.console.site.Show;
 import io.varve.console.site.Visit;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.console.groups;
 
+import io.varve.broker.feature.lag.GroupOrder;
+import io.varve.broker.feature.lag.Lag;
 import io.varve.broker.http.Forms;
-import io.varve.broker.lag.GroupOrder;
-import io.varve.broker.lag.Lag;
 import io.varve.console.site.Show;
 import java.time.Duration;
 import java.util.Objects;

@@ -42,7 +42,7 @@ public final class Home {
         Attempt<TopicFigures> figures =
                 Attempt.begin(Survey.PAGE_LIMIT, () -> TopicFigures.totals(cluster));
         Attempt<List<Concern>> groups = groups(cluster);
-        ClusterInfo info = site.broker().orElseThrow().info().get();
+        ClusterInfo info = site.broker().orElseThrow().info();
         if (!visit.user().mayOnCluster(AclOperation.DESCRIBE)) {
             return new HomePage(
                     null,

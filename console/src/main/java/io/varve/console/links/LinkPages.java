@@ -3,10 +3,10 @@ package io.varve.console.links;
 
 import io.varve.admin.CommandFailure;
 import io.varve.admin.links.Links;
+import io.varve.broker.feature.link.LinkRoutes;
+import io.varve.broker.feature.link.LinkStatus;
 import io.varve.broker.http.HttpAnswer;
-import io.varve.broker.http.LinkRoutes;
 import io.varve.broker.http.Route;
-import io.varve.broker.link.LinkStatus;
 import io.varve.console.site.Paging;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;

@@ -3,7 +3,7 @@ package io.varve.console.recovery;
 
 import io.varve.admin.CommandFailure;
 import io.varve.broker.cluster.PlanMeter;
-import io.varve.broker.http.TickRoute;
+import io.varve.broker.feature.point.TickRoute;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
 import io.varve.manifest.CorruptObjectException;

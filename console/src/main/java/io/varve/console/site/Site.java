@@ -4,13 +4,14 @@ package io.varve.console.site;
 import io.varve.admin.CommandFailure;
 import io.varve.admin.inside.InnerCluster;
 import io.varve.admin.inside.InnerClusters;
-import io.varve.broker.http.BrokerAccess;
 import io.varve.broker.http.HttpAnswer;
 import io.varve.broker.http.HttpQuery;
 import io.varve.broker.http.HttpUser;
 import io.varve.broker.http.LoginForms;
 import io.varve.broker.http.Route;
+import io.varve.broker.service.BrokerContext;
 import io.varve.objectstore.ObjectStore;
+import io.varve.objectstore.governed.Priority;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
@@ -23,7 +24,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
 /// Makes the console's routes of handlers: gives each request its [Visit], and turns a failure into
 /// an error page or a JSON error. Thread-safe.
 public final class Site implements AutoCloseable {
-    private final Optional<BrokerAccess> broker;
+    private final Optional<BrokerContext> broker;
     private final Optional<InnerClusters> clusters;
     private final ObjectStore bucket;
     private final InstantSource clock;
@@ -36,16 +37,16 @@ public final class Site implements AutoCloseable {
         T answer(Visit visit) throws CommandFailure, IOException, InterruptedException;
     }
 
-    private Site(Optional<BrokerAccess> broker, ObjectStore bucket, InstantSource clock) {
+    private Site(Optional<BrokerContext> broker, ObjectStore bucket, InstantSource clock) {
         this.broker = broker;
-        this.clusters = broker.map(each -> new InnerClusters(each.calls(), clock));
+        this.clusters = broker.map(each -> new InnerClusters(each.asUser(), clock));
         this.bucket = bucket;
         this.clock = clock;
         this.jobs = new Jobs(clock);
     }
 
-    public static Site ofBroker(BrokerAccess broker) {
-        return new Site(Optional.of(broker), broker.bucket(), broker.clock());
+    public static Site ofBroker(BrokerContext broker) {
+        return new Site(Optional.of(broker), broker.bucket(Priority.READ), broker.clock());
     }
 
     /// For the day on which there is no broker.
@@ -54,7 +55,7 @@ public final class Site implements AutoCloseable {
     }
 
     /// Empty for a console of a bucket alone.
-    public Optional<BrokerAccess> broker() {
+    public Optional<BrokerContext> broker() {
         return broker;
     }
 

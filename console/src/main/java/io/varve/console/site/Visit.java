@@ -196,7 +196,7 @@ public final class Visit implements AutoCloseable {
                         .toList(),
                 Section.of(query.target()).orElse(null),
                 site.broker()
-                        .map(broker -> broker.info().get())
+                        .map(broker -> broker.info())
                         .map(info -> "Broker " + info.nodeId() + " · " + info.version())
                         .orElse("Bucket only, no broker"),
                 user.login() == HttpUser.Login.NONE ? null : user.principal().getName(),

@@ -2,7 +2,7 @@
 package io.varve.console.topics;
 
 import io.varve.admin.topics.PartitionStrips.Strip;
-import io.varve.broker.http.TopicFiguresView.PartitionTiers;
+import io.varve.broker.feature.figures.TopicFiguresView.PartitionTiers;
 import io.varve.console.site.Show;
 import java.time.Instant;
 import java.util.ArrayDeque;

@@ -3,9 +3,9 @@ package io.varve.console.topics;
 
 import io.varve.admin.CommandFailure;
 import io.varve.admin.topics.Topics;
+import io.varve.broker.feature.figures.TopicFiguresView.UndoTimes;
 import io.varve.broker.http.HttpAnswer;
 import io.varve.broker.http.Route;
-import io.varve.broker.http.TopicFiguresView.UndoTimes;
 import io.varve.console.site.Show;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;

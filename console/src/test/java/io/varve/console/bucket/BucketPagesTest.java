@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.varve.broker.http.ArchiveRoutes;
+import io.varve.broker.feature.archive.ArchiveRoutes;
 import io.varve.console.site.Show;
 import io.varve.console.testing.Caller;
 import io.varve.console.testing.ConsoleBroker;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.admin.recovery.PastState;
-import io.varve.broker.http.ReviewedRestoreRoutes;
+import io.varve.broker.feature.restore.ReviewedRestoreRoutes;
 import io.varve.console.testing.Caller;
 import io.varve.console.testing.ConsoleBroker;
 import io.varve.objectstore.ByteRange;
@@ -15,6 +15,7 @@ import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectSlice;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.objectstore.governed.Priority;
 import io.varve.recovery.history.Timeline;
 import io.varve.recovery.snapshot.Moment;
 import io.varve.recovery.topic.TopicRequest;
@@ -147,7 +148,7 @@ class TopicRestoreApiTest {
         Orders.json(admin.post("/api/v1/archive/flush?segments=true&topic=quiet", ""));
         Set<String> asked = ConcurrentHashMap.newKeySet();
         ObjectStore watched =
-                new ForwardingObjectStore(broker.access().bucket()) {
+                new ForwardingObjectStore(broker.access().bucket(Priority.READ)) {
                     @Override
                     public ObjectSlice get(String key, ByteRange range)
                             throws ObjectStoreException {

@@ -11,9 +11,9 @@ import io.varve.admin.CommandFailure;
 import io.varve.admin.inside.InnerCluster;
 import io.varve.admin.inside.InnerClusters;
 import io.varve.broker.audit.AuditLog;
-import io.varve.broker.http.BrokerAccess;
 import io.varve.broker.http.HttpRights;
 import io.varve.broker.http.HttpUser;
+import io.varve.broker.service.BrokerContext;
 import io.varve.console.testing.ConsoleBroker;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -65,10 +65,10 @@ class InnerClusterTest {
                             "",
                             new HttpRights(Optional.empty(), AuditLog.none()));
 
-            for (BrokerAccess each : brokers.stream().map(ConsoleBroker::access).toList()) {
-                await().until(() -> each.calls().brokers().size() == 3);
+            for (BrokerContext each : brokers.stream().map(ConsoleBroker::access).toList()) {
+                await().until(() -> each.asUser().brokers().size() == 3);
                 try (InnerCluster cluster =
-                                new InnerClusters(each.calls(), each.clock()).open(alice);
+                                new InnerClusters(each.asUser(), each.clock()).open(alice);
                         Admin admin = cluster.admin()) {
                     assertThat(admin.listTopics().names().get()).containsExactly("open");
                     assertThatThrownBy(() ->

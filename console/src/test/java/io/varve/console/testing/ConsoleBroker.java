@@ -8,8 +8,8 @@ import io.varve.broker.api.Loggers;
 import io.varve.broker.cluster.BrokerExit;
 import io.varve.broker.config.BrokerConfig;
 import io.varve.broker.config.ConfigSources;
-import io.varve.broker.http.BrokerAccess;
 import io.varve.broker.server.Broker;
+import io.varve.broker.service.BrokerContext;
 import io.varve.console.Console;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -68,10 +68,10 @@ public final class ConsoleBroker implements AutoCloseable {
             };
 
     private final Broker broker;
-    private final BrokerAccess access;
+    private final BrokerContext access;
     private final Admin admin;
 
-    private record Begun(Broker broker, BrokerAccess access) {}
+    private record Begun(Broker broker, BrokerContext access) {}
 
     private ConsoleBroker(Begun begun) throws InterruptedException {
         broker = begun.broker();
@@ -163,7 +163,7 @@ public final class ConsoleBroker implements AutoCloseable {
                                 "log.file.bytes",
                                 "4194304"));
         settings.putAll(more);
-        CompletableFuture<BrokerAccess> access = new CompletableFuture<>();
+        CompletableFuture<BrokerContext> access = new CompletableFuture<>();
         Broker broker =
                 Broker.start(
                         BrokerConfig.load(
@@ -172,10 +172,10 @@ public final class ConsoleBroker implements AutoCloseable {
                         FAILS,
                         Loggers.none(),
                         Optional.empty(),
-                        given -> {
+                        List.of(given -> {
                             access.complete(given);
                             return Console.of(given);
-                        });
+                        }));
         return new Begun(broker, access.get());
     }
 
@@ -242,7 +242,7 @@ public final class ConsoleBroker implements AutoCloseable {
     }
 
     /// What the broker gives its console.
-    public BrokerAccess access() {
+    public BrokerContext access() {
         return access;
     }
 

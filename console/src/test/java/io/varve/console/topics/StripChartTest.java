@@ -4,7 +4,7 @@ package io.varve.console.topics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.admin.topics.PartitionStrips.Strip;
-import io.varve.broker.http.TopicFiguresView.PartitionTiers;
+import io.varve.broker.feature.figures.TopicFiguresView.PartitionTiers;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-package io.varve.broker.lag;
-
-import io.varve.manifest.PartitionId;
-
-/// The offset at which a group goes on in a partition.
-record Position(PartitionId partition, long offset) {}

@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/// The undos that leave a topic in its place, on the broker that was asked (decision 0081).
-@NullMarked
-package io.varve.broker.undo;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.varve.broker.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.archiver.StepResult;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/// Jobs that go wrong.
+final class JobsTest {
+    private final Jobs loops = new Jobs(() -> Instant.ofEpochMilli(7_000));
+
+    @Test
+    void aJobThatThrowsIsBegunAgainAndItsLastSuccessTells() {
+        AtomicInteger steps = new AtomicInteger();
+        AtomicLong successBeforeTheSecond = new AtomicLong(-1);
+        try (loops) {
+            loops.step(
+                    "job",
+                    () -> {
+                        if (steps.incrementAndGet() == 1) {
+                            throw new IllegalStateException("told to");
+                        }
+                        successBeforeTheSecond.set(loops.lastSuccessMs("job"));
+                        return new StepResult.Idle(60_000);
+                    });
+
+            Awaitility.await()
+                    .atMost(1, TimeUnit.MINUTES)
+                    .until(() -> loops.lastSuccessMs("job") == 7_000);
+            assertThat(successBeforeTheSecond).hasValue(0);
+            assertThat(loops.names()).containsExactly("job");
+        }
+    }
+
+    @Test
+    void aJobThatOnlyFailsNeverSucceeded() {
+        AtomicInteger steps = new AtomicInteger();
+        try (loops) {
+            loops.step(
+                    "job",
+                    () -> {
+                        steps.incrementAndGet();
+                        return new StepResult.Failed("told to", new IOException("no"));
+                    });
+            Awaitility.await().until(() -> steps.get() > 0);
+
+            assertThat(loops.lastSuccessMs("job")).isZero();
+        }
+    }
+
+    @Test
+    void aRepeatedTaskOfTheTimerGoesOnAfterExceptionsAndIsShownAsFailing() {
+        AtomicLong nowMs = new AtomicLong();
+        try (Jobs shown = new Jobs(() -> Instant.ofEpochMilli(nowMs.get()));
+                DelayTimer timer = new DelayTimer(shown.record("timer"))) {
+            Runnable task =
+                    () -> {
+                        nowMs.addAndGet(30_000);
+                        throw new IllegalStateException("told to");
+                    };
+
+            var _ = timer.executor().scheduleWithFixedDelay(task, 0, 20, TimeUnit.MILLISECONDS);
+
+            Awaitility.await().until(() -> shown.isFailing("timer"));
+            assertThat(shown.failing().getFirst().lastError()).contains("told to");
+        }
+    }
+}
