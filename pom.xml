@@ -34,7 +34,7 @@
 
   <properties>
     <!-- Varve's version: the only place that has it. -->
-    <revision>0.1.0-SNAPSHOT</revision>
+    <revision>0.4.0</revision>
 
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>

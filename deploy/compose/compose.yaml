@@ -8,7 +8,7 @@
 name: varve
 
 x-varve: &varve
-  image: varve:${TAG:-0.1.0-SNAPSHOT}
+  image: varve:${TAG:-0.4.0}
   # The name is that of the loaded image, not of one in a registry.
   pull_policy: never
   read_only: true
