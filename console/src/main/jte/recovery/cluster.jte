@@ -45,9 +45,9 @@
               <li><strong>Users and ACLs go back too</strong>, as do records, topics, settings and groups. A password that was changed or a right that was taken away since is valid again.</li>
               <li>All later changes are left out@if(plan.cut().offsetsLeftOut() > 0), with ${Show.count(plan.cut().offsetsLeftOut(), "offset")} of these topics@endif. A restore to a later moment brings them back while they are in the window.</li>
             @else
-              <li>${plan.rpo().text().strip()}.@if(plan.lastSignOfLife() != null) The last sign of life is of @template.parts.time(frame, Instant.parse(plan.lastSignOfLife())).@endif</li>
+              <li>${plan.rpo().text().strip()}.@if(plan.lastSignOfLife() != null) The last heartbeat is of @template.parts.time(frame, Instant.parse(plan.lastSignOfLife())).@endif</li>
             @endif
-            <li>@if(plan.consistent())Each transaction is whole or absent. Transactional producers must be created again.@else<strong>There is no tick.</strong> Each shard ends where its journals end, and the last transactions may be torn.@endif</li>
+            <li>@if(plan.consistent())Each transaction is whole or absent. Transactional producers must be created again.@else<strong>There is no consistent cut.</strong> Each shard ends where its journals end, and the last transactions may be torn.@endif</li>
             @if(plan.recommendedOffsetGap() > page.offsetGap())
               <li><strong>Readers may be ahead of what is restored.</strong> An offset gap of ${Show.count(plan.recommendedOffsetGap())} keeps new records from taking offsets that were read before.</li>
             @endif

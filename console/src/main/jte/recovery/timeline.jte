@@ -12,7 +12,7 @@
     <div class="grow">
       @if(window == null)
         <strong>Only the newest state can be restored.</strong>
-        <span class="muted">The bucket has no tick yet: the cluster is new, or an earlier version wrote it.</span>
+        <span class="muted">The bucket has no cut yet: the cluster is new, or an earlier version wrote it.</span>
       @elseif(window.windowMs() == 0)
         <strong>Only the newest state and restore points can be restored.</strong>
         <span class="muted">The restore window is off. <code>varve cluster window</code> shows and sets it.</span>

@@ -72,7 +72,7 @@ public record Finding(
         TWO_GENERATIONS(
                 "make sure that no broker of the old cluster can reach the bucket; what it wrote after the end is ignored"),
         AFTER_TICK(
-                "nothing to do: producers and groups repeat this work. If the tick is too old, --ignore-ticks restores these records too, and may tear transactions"),
+                "nothing to do: producers and groups repeat this work. If the cut is too old, --ignore-ticks restores these records too, and may tear transactions"),
         INCOMPLETE_TICK(
                 "if this is a copy, copy the bucket again, or restore the missing objects from old versions or a backup"),
         UNKNOWN_TOPIC(

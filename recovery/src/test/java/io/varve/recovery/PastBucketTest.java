@@ -240,7 +240,7 @@ class PastBucketTest {
         assertThat(doubts(store))
                 .extracting(Finding::message)
                 .satisfiesExactly(
-                        message -> assertThat(message).contains("no broker gave a sign of life"),
+                        message -> assertThat(message).contains("no broker wrote a heartbeat"),
                         message -> assertThat(message).contains("older than the 2 days"));
         assertThat(Audit.run(store, AuditOptions.of(AuditLevel.NAMES)).counts())
                 .containsEntry("missing-version", 2L);

@@ -76,7 +76,7 @@ public record BucketCost(
                 .values()
                 .forEach(e ->
                         notes.add(
-                                "some retired objects are not counted as such: " + e.getMessage()));
+                                "some objects of the restore window are not counted as such: " + e.getMessage()));
         BucketUsage usage = new BucketUsage(topicsMax, retired::contains);
         WholeObjects.walk(
                 store,
@@ -136,7 +136,7 @@ public record BucketCost(
             } catch (CorruptObjectException
                     | VersionTooNewException
                     | ObjectStoreException.NotFound e) {
-                notes.add("doomed objects are not counted: " + e.getMessage());
+                notes.add("objects due for deletion are not counted: " + e.getMessage());
                 return null;
             }
         }

@@ -45,7 +45,7 @@ public final class BucketUsage {
         segments("segments"),
         journals("journals"),
         rollUps("roll-ups"),
-        thinned("thinned journals"),
+        thinned("indexes of old journals"),
         checkpoints("checkpoints"),
         manifests("manifests"),
         pages("manifest pages"),

@@ -90,7 +90,7 @@ public final class Attention {
         } else if (damaged.isEmpty() && Safety.of(survey).state() == Safety.State.unsafe) {
             critical(
                     Subject.bucket,
-                    "ticks do not reach the bucket",
+                    "consistent cuts do not reach the bucket",
                     List.of(),
                     "run `varve archive flush`, which names the cause; `varve archive status` shows a slow bucket");
         }

@@ -111,14 +111,14 @@ public record Safety(
                         .orElseThrow();
         if (until.isEmpty()) {
             return new Safety(
-                    State.unknown, null, false, "the controller has not completed a tick yet");
+                    State.unknown, null, false, "the controller has not completed a cut yet");
         }
         if (usedExcept(details, Protection::restorableShards).isEmpty()) {
             return new Safety(State.safe, controller.now(), true, null);
         }
         Duration usual = SLACK.plusMillis(2 * controller.protection().archiveIntervalMs());
         return until.get().plus(usual).isBefore(Instant.parse(controller.now()))
-                ? until(State.unsafe, until, "no tick has reached the bucket since then")
+                ? until(State.unsafe, until, "no cut has reached the bucket since then")
                 : until(State.safe, until, null);
     }
 

@@ -91,7 +91,7 @@ public final class Shards {
         List<String> warnings = new ArrayList<>(opened.warnings());
         if (finished.noTick() != null) {
             warnings.add(
-                    "no tick yet, `varve cluster health` names other shards without a leader: "
+                    "no cut yet, `varve cluster health` names other shards without a leader: "
                             + finished.noTick());
         }
         return new Rebuild(

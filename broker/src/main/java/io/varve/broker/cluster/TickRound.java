@@ -109,9 +109,9 @@ final class TickRound {
                 await(
                         new TickChanges(parts.controller(), parts.metadata(), parts.generation())
                                 .record(tick, previous, shards),
-                        "tick was not recorded");
+                        "cut was not recorded");
         if (recorded.error().isFailure()) {
-            throw new Failure("tick was not recorded: " + recorded.error().messageWithFallback());
+            throw new Failure("cut was not recorded: " + recorded.error().messageWithFallback());
         }
         return new Taken(tick, recorded.endOffset(), shipMetadata());
     }

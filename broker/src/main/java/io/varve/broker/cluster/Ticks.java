@@ -223,7 +223,7 @@ public final class Ticks {
     private CompletableFuture<?> take(TickRound round, boolean asked)
             throws TickRound.Failure, InterruptedException {
         if (!areTaken() && !calls.allTakePart().join()) {
-            return none("no tick is taken while a broker runs an older version");
+            return none("no cut is taken while a broker runs an older version");
         }
         long beganMs = parts.clock().millis();
         Tick known = shipped;
@@ -234,7 +234,7 @@ public final class Ticks {
                                 .orElse(null);
         if (taken == null) {
             restorableUntilMs.accumulateAndGet(beganMs, Math::max);
-            return none("no tick was needed");
+            return none("no cut was needed");
         }
         tickedEnd = taken.endOffset();
         if (!asked) {
@@ -265,7 +265,7 @@ public final class Ticks {
             return new StepResult.Progressed();
         }
         return new StepResult.Failed(
-                "no tick for "
+                "no cut for "
                         + failing.toSeconds()
                         + " s: a restore would lose transactions and group offsets since then, and nothing is deleted from the bucket; "
                         + failure.getMessage(),

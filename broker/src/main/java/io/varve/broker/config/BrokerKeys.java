@@ -415,7 +415,7 @@ public final class BrokerKeys {
                 LONG,
                 300_000L,
                 Bounds.between(1_000, 30 * DAY_MS),
-                "Not needed: every tick within restore.window.ms can be restored, and `varve restore-point create` keeps one for longer.");
+                "Not needed: every moment within restore.window.ms can be restored, and `varve restore-point create` keeps one for longer.");
         own(
                 keys,
                 NOT_YET,

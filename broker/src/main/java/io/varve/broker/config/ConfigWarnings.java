@@ -30,7 +30,7 @@ final class ConfigWarnings {
                             + (points
                                     ? "; "
                                             + BrokerKeys.RESTORE_POINT_INTERVAL
-                                            + " is not needed, because every tick within restore.window.ms can be restored"
+                                            + " is not needed, because every moment within restore.window.ms can be restored"
                                     : ""));
         }
         TreeMap<String, Setting> unused = given(values, KeyStatus.UNUSED);

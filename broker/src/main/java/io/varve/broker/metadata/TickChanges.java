@@ -32,7 +32,7 @@ public record TickChanges(Controller controller, ClusterMetadata metadata, int g
     private Plan<Recorded> plan(
             MetadataImage image, Tick tick, @Nullable Tick previous, Set<ShardId> paused) {
         if (!Tick.of(image.configs()).equals(Optional.ofNullable(previous))) {
-            return refused("another controller took a tick meanwhile");
+            return refused("another controller took a cut meanwhile");
         }
         Set<Integer> used = EmptyShards.used(image);
         for (ShardRow row : ShardTable.of(image.configs()).rows().values()) {

@@ -37,7 +37,7 @@ final class ArchiveStatusCommand implements Callable<Integer> {
                         "LEADER",
                         "APPLIED-END",
                         "JOURNALED-END",
-                        "FLOOR",
+                        "CHECKPOINT",
                         "LAG-MS",
                         "LAG-BYTES");
         Table jobs = new Table("SHARD", "JOB", "LAST-SUCCESS", "LAST-ERROR");

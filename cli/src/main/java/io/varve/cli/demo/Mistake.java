@@ -46,7 +46,7 @@ final class Mistake {
             return cutOff
                     + " records of "
                     + topic()
-                    + " are cut off, "
+                    + " are trimmed, "
                     + (sum(admin, OffsetSpec.latest()) - cutOff)
                     + " are left";
         }

@@ -8,7 +8,7 @@ final class IgnoreTicks {
     @Option(
             names = "--ignore-ticks",
             description =
-                    "restore each shard to the end of its journals, not to the newest tick; may tear transactions")
+                    "restore each shard to the end of its journals, not to the newest consistent cut; may tear transactions")
     private boolean given;
 
     boolean given() {

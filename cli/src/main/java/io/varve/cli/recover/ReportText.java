@@ -33,9 +33,9 @@ final class ReportText {
         text.append("\nrestored until: ").append(orNone(plan.restoredUntil()));
         text.append(
                 plan.consistent()
-                        ? ", a tick over all shards"
-                        : ", no tick: each shard ends where its journals end");
-        text.append("\nlast sign of life: ").append(orNone(plan.lastSignOfLife()));
+                        ? ", a consistent cut of all shards"
+                        : ", no consistent cut: each shard ends where its journals end");
+        text.append("\nlast heartbeat: ").append(orNone(plan.lastSignOfLife()));
         text.append("\n\n").append(topics(plan.topics()));
         text.append('\n').append(shards(plan.shards()));
         text.append("\ngroups: ").append(plan.groups().size()).append('\n');

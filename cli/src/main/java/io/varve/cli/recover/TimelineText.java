@@ -49,7 +49,7 @@ record TimelineText(TimelineView view) {
     private String restorable(ZoneId zone) {
         StringBuilder text = new StringBuilder();
         if (view.window() == null) {
-            text.append("the bucket has no tick: only its newest state can be restored\n");
+            text.append("the bucket has no cut: only its newest state can be restored\n");
         } else {
             text.append("can be restored (--at TIME): ")
                     .append(range(view.window().windowMs(), view.window().from(), zone))

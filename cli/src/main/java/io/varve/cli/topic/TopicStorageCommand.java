@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
                 "Where a topic's records are: per partition, on local disk, in journals, in segments.",
         footer = {
             "",
-            "Offsets below HOT-START are served from the bucket only; ends are exclusive.",
+            "Offsets below LOCAL-START are served from the bucket only; ends are exclusive.",
             "Example:",
             "  varve topic storage orders"
         })
@@ -45,12 +45,12 @@ final class TopicStorageCommand implements Callable<Integer> {
                         "PARTITION",
                         "SHARD",
                         "LOG-START",
-                        "HOT-START",
+                        "LOCAL-START",
                         "ARCHIVED-END",
                         "JOURNALED-END",
                         "HIGH-WATERMARK",
-                        "HOT-BYTES",
-                        "COLD-BYTES",
+                        "LOCAL-BYTES",
+                        "BUCKET-BYTES",
                         "LAG-MS",
                         "LAG-RECORDS");
         for (PartitionStorage partition : storage.partitions()) {

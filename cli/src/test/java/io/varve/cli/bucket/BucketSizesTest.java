@@ -145,7 +145,7 @@ class BucketSizesTest {
 
         assertJsonShape("bucket-du", run.out());
         assertThat(json(run).get("doomed").isNull()).isTrue();
-        assertThat(run.err()).contains("doomed objects are not counted");
+        assertThat(run.err()).contains("objects due for deletion are not counted");
     }
 
     @Test

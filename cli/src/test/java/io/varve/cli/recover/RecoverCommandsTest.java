@@ -104,7 +104,7 @@ class RecoverCommandsTest {
         assertThat(restore("--yes --accept-loss").err())
                 .contains("a restore would stop it for good");
         assertThat(restore("--force").err())
-                .contains("WILL STOP A RUNNING CLUSTER", "a sign of life", "not confirmed");
+                .contains("WILL STOP A RUNNING CLUSTER", "a heartbeat", "not confirmed");
         Run scripted = restore("--yes --force");
 
         assertThat(scripted.exitCode()).as(scripted.err()).isZero();

@@ -183,7 +183,7 @@ public record Entry(
             case SETTING_CHANGED -> new Look(Lane.SETTINGS, "warn", "Setting changed");
             case RECORDS_DELETED -> new Look(Lane.RECORDS, "bad", "Records deleted");
             case RECORDS_EXPIRED -> new Look(Lane.RECORDS, "", "Records expired");
-            case RECORDS_CUT -> new Look(Lane.RECORDS, "warn", "Records cut off");
+            case RECORDS_CUT -> new Look(Lane.RECORDS, "warn", "Records removed");
             case RECORDS_LEFT_OUT -> new Look(Lane.RECORDS, "warn", "Records left out");
             case GROUP_RESET -> new Look(Lane.GROUPS, "warn", "Group reset");
             case GROUP_DELETED -> new Look(Lane.GROUPS, "bad", "Group deleted");

@@ -133,7 +133,7 @@ public final class MomentPages {
                         .distinct()
                         .toList();
         if (names.isEmpty()) {
-            throw new CommandFailure("no " + name + " is chosen; go back and tick at least one");
+            throw new CommandFailure("no " + name + " is chosen; go back and select at least one");
         }
         return names;
     }

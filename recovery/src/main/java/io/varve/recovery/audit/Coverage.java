@@ -92,7 +92,7 @@ final class Coverage {
                                 Kind.NAMED_BUT_DOOMED,
                                 Severity.CORRUPT,
                                 doomed.get(),
-                                "journal is doomed and nothing else holds these records")
+                                "journal is due for deletion and nothing else holds these records")
                         : AuditFinding.of(
                                         Kind.GAP,
                                         Severity.LOST,

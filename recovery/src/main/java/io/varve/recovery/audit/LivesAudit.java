@@ -166,7 +166,7 @@ final class LivesAudit {
                                 Kind.TWO_GENERATIONS,
                                 Severity.CORRUPT,
                                 BucketKeys.cut(generation),
-                                "claim and cut of a generation name different predecessors: claimed="
+                                "claim and start of a generation name different predecessors: claimed="
                                         + claim.fromGeneration()
                                         + ", cut="
                                         + cut.fromGeneration()));
@@ -187,7 +187,7 @@ final class LivesAudit {
                                 Kind.MISSING_OBJECT,
                                 Severity.LOST,
                                 BucketKeys.cut(generation),
-                                "cut of a generation is missing: nobody knows what was restored into it"));
+                                "start of a generation is missing: nobody knows what was restored into it"));
             } else if (generation == named.last()) {
                 pass.add(
                         AuditFinding.of(

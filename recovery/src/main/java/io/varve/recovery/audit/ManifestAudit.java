@@ -176,7 +176,7 @@ final class ManifestAudit {
                 pass.add(
                         chain(
                                 newest,
-                                "first version does not continue the one that the cut names"));
+                                "first version does not continue the one that the start of the generation names"));
                 return;
             }
         }
@@ -334,7 +334,7 @@ final class ManifestAudit {
                                         Kind.TWO_GENERATIONS,
                                         Severity.WARNING,
                                         listing.manifestKey(behind),
-                                        "manifest version after the cut is ignored: key="
+                                        "manifest version after the restore is ignored: key="
                                                 + listing.manifestKey(behind)
                                                 + ", cutNames="
                                                 + named)));

@@ -96,7 +96,7 @@ final class CutEvents {
                         .forEach(this::join);
             } catch (ObjectStoreException.NotFound | CorruptObjectException e) {
                 events.note(
-                        "records that were cut off in shard "
+                        "records that were removed in shard "
                                 + shard.getKey()
                                 + " are not listed: "
                                 + e.getMessage());

@@ -55,7 +55,7 @@ final class DocumentRepair {
         if (cut.isPresent()) {
             Cut known = cut.get();
             return claim(
-                    "the generation's cut",
+                    "the generation's start",
                     new GenerationClaim(
                             generation,
                             known.fromGeneration(),
@@ -153,7 +153,7 @@ final class DocumentRepair {
         }
         BrokerAlive known = founder.get();
         return new Way.Possible(
-                "the sign of life of broker " + known.nodeId(),
+                "the heartbeat of broker " + known.nodeId(),
                 () -> {
                     remains.clear(BucketKeys.founder(generation));
                     var _ = ClusterFiles.found(remains.store, generation, known);

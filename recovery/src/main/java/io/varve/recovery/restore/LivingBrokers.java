@@ -103,7 +103,7 @@ public final class LivingBrokers {
                         new Activity(
                                 clusterId,
                                 generation,
-                                isJournal(newest) ? "a journal" : "a sign of life",
+                                isJournal(newest) ? "a journal" : "a heartbeat",
                                 Duration.between(newest.lastModified(), now)));
     }
 

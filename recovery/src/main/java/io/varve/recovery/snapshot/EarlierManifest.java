@@ -124,7 +124,7 @@ final class EarlierManifest {
                             known,
                             known.logStart(),
                             start,
-                            "these records were deleted after the tick"));
+                            "these records were deleted after the cut"));
         }
         if (start < stableEnd && base.archivedEnd() > stableEnd && wasCompactedSince(base, start)) {
             findings.add(
@@ -132,7 +132,7 @@ final class EarlierManifest {
                             known,
                             start,
                             stableEnd,
-                            "some of these records may have been compacted after the tick"));
+                            "some of these records may have been compacted after the cut"));
         }
         return findings;
     }

@@ -163,7 +163,7 @@ final class EarlierVersions {
                             known.id(),
                             known.logStart(),
                             stableEnd,
-                            "older records of a key may have been compacted after the tick; the topic's restore.window.ms was shorter: topic="
+                            "older records of a key may have been compacted after the cut; the topic's restore.window.ms was shorter: topic="
                                     + known.topicName()
                                     + ", partition="
                                     + known.id().partition()));

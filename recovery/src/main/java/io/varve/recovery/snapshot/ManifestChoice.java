@@ -190,7 +190,7 @@ final class ManifestChoice {
                             Kind.INCOMPLETE_TICK,
                             Severity.LOST,
                             key(ahead.ref()),
-                            "segments reach beyond the tick and what they replaced is gone, so transactions and group offsets here may not fit the other partitions"));
+                            "segments reach beyond the cut and what they replaced is gone, so transactions and group offsets here may not fit the other partitions"));
         }
         return new Chosen(known, Optional.of(ahead), sections, findings);
     }

@@ -50,7 +50,7 @@ public final class MissingVersions {
             findings.add(
                     of(
                             Severity.WARNING,
-                            "no broker gave a sign of life shortly before as-of="
+                            "no broker wrote a heartbeat shortly before as-of="
                                     + view.time()
                                     + ", the last one is of "
                                     + alive.map(Instant::toString).orElse("no time that is left")

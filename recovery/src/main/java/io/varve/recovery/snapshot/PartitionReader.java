@@ -210,7 +210,7 @@ final class PartitionReader {
                                     state,
                                     lost.baseOffset(),
                                     lost.endOffset(),
-                                    "these records existed at the tick")
+                                    "these records existed at the cut")
                             : hole(state, lost.baseOffset(), lost.endOffset()));
         }
         if (manifest.isPresent()) {

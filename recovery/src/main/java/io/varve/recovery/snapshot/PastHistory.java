@@ -227,7 +227,7 @@ final class PastHistory {
                             Kind.JOURNAL_HOLE,
                             Severity.LOST,
                             BucketKeys.journal(shard.shard(), history.endIndex()),
-                            "journals do not end at the tick, so this shard does not fit the others: shard="
+                            "journals do not end at the cut, so this shard does not fit the others: shard="
                                     + shard.shard()
                                     + ", endIndex="
                                     + history.endIndex()

@@ -246,7 +246,7 @@ final class TickChoice {
                 Kind.INCOMPLETE_TICK,
                 Severity.WARNING,
                 BucketKeys.journalPrefix(lacking.getFirst()),
-                "journals of the newest tick are missing: time="
+                "journals of the newest cut are missing: time="
                         + newest.time()
                         + ", shards="
                         + lacking

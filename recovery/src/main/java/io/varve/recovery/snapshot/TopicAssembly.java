@@ -189,7 +189,7 @@ final class TopicAssembly {
                                 plan.id(),
                                 plan.endOffset(),
                                 end,
-                                "records after the tick are left out, because other shards may lack what they depend on: tick="
+                                "records after the cut are left out, because other shards may lack what they depend on: tick="
                                         + tick.time()));
             }
         }
