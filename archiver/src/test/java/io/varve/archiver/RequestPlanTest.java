@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The requests of an active shard are those that docs/object-stores.md plans, by job and kind, and
-/// cost what is planned.
+/// The requests of an active shard are those that docs/reference/cost.md plans, by job and kind,
+/// and cost what is planned.
 class RequestPlanTest {
     private static final long MINUTE_MS = 60_000;
     private static final long HOUR_MS = 60 * MINUTE_MS;
@@ -163,7 +163,7 @@ class RequestPlanTest {
 
         double usd = StorePrices.of("s3", Map.of()).monthlyUsd(0, 730 * puts, 730 * gets, 0);
 
-        assertThat(usd).as("as docs/object-stores.md says").isBetween(18.0, 19.0);
+        assertThat(usd).as("as docs/reference/cost.md says").isBetween(18.0, 19.0);
     }
 
     @Test

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Goal: the price of the window at 10 MB/s into one shard, for docs/object-stores.md. Method: the
+/// Goal: the price of the window at 10 MB/s into one shard, for docs/reference/cost.md. Method: the
 /// real archiver in virtual time, with a window and without. Records, journals and segments are
 /// [#SCALE] times smaller, so there are as many objects and requests as at full size. Record bytes
 /// are scaled up again; indexes, manifests and checkpoints count as they are.

@@ -76,7 +76,8 @@ public record BucketCost(
                 .values()
                 .forEach(e ->
                         notes.add(
-                                "some objects of the restore window are not counted as such: " + e.getMessage()));
+                                "some objects of the restore window are not counted as such: "
+                                        + e.getMessage()));
         BucketUsage usage = new BucketUsage(topicsMax, retired::contains);
         WholeObjects.walk(
                 store,

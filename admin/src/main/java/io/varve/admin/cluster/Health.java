@@ -39,7 +39,7 @@ public record Health(
         List<String> problems) {
     static final String DIVERGED = "a replica had committed entries that its leader lacks";
     static final String DIVERGED_REMEDY =
-            "acknowledged records may be lost, see \"A replica differs from its leader\" in docs/operations.md";
+            "acknowledged records may be lost, see docs/lost-disks.md#a-replica-differs-from-its-leader";
 
     public static final String CLOCK_JUMPED = "a machine's clock jumped";
     public static final String CLOCK_REMEDY = "check the time service of that machine";

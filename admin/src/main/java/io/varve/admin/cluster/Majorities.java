@@ -43,7 +43,7 @@ final class Majorities {
     /// For a shard whose majority does not come back.
     static String remedy(ShardState shard) {
         return shard.shard() == ShardId.METADATA_SHARD
-                ? "restore the whole cluster: see 'A majority of disks is lost' in docs/operations.md"
+                ? "restore the whole cluster: see docs/lost-disks.md#the-metadata-shard"
                 : "use `varve cluster rebuild-shard " + shard.shard() + "`";
     }
 

@@ -95,7 +95,7 @@ public final class BucketChecks {
                     "the bucket is a directory, as safe as its disk",
                     "use an object store in production, or keep a copy with `varve bucket copy --follow`");
         }
-        String remedy = "see 'Versions and locks' in docs/object-stores.md";
+        String remedy = "see docs/protect-bucket.md";
         if (traits.versions() instanceof Trait.Present
                 || traits.softDelete() instanceof Trait.Present) {
             return Area.bucket.ok(

@@ -47,7 +47,7 @@ final class KafkaApiPage {
                             "What clients send is shown with the broker's own [metrics](metrics.md)"),
                     entry(
                             ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-                            "Log levels hold until the broker stops. [Key stores and trust stores](security.md#renewed-certificates) are kept in the broker's own data directory; AlterConfigs cannot set them"),
+                            "Log levels hold until the broker stops. [Key stores and trust stores](certificates.md) are kept in the broker's own data directory; AlterConfigs cannot set them"),
                     entry(
                             ApiKeys.DESCRIBE_LOG_DIRS,
                             "A broker has one directory, and partitions share its files: sizes are those of a partition's own records"),

@@ -98,7 +98,7 @@ class GenerationGuardTest {
                 store, new GenerationClaim(generation, generation - 1, "restore-7", "test", 0));
     }
 
-    /// As docs/object-stores.md plans it.
+    /// As docs/reference/cost.md plans it.
     @Test
     void anHourCostsASignOfLifeEach30SecondsAndALookEachTen() throws ObjectStoreException {
         var _ =

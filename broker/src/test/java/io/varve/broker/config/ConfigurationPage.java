@@ -22,7 +22,7 @@ final class ConfigurationPage {
         # Configuration
 
         A broker reads one file: `key=value` properties as Kafka has them, or YAML with the same keys. An environment variable wins over the file: `VARVE_NUM_PARTITIONS` is `num.partitions`. Write `_` for a dot, a dash or an underscore: `VARVE_LISTENER_NAME_SASL_SSL_SCRAM_SHA_512_SASL_JAAS_CONFIG`. The `__` (underscore) and `___` (dash) of Kafka's image work too.
-        `varve server check-config --config FILE` shows every value with its origin, every warning and every mistake, and starts nothing. `varve config explain KEY` prints a key's whole description; `varve config list` and `get` show [what counts in a running cluster](operations.md#change-settings). The settings, without secrets, are also [kept in the bucket](recovery.md#the-brokers-settings): a restored cluster has the lost one's topic defaults wherever its own file sets none.
+        `varve server check-config --config FILE` shows every value with its origin, every warning and every mistake, and starts nothing. `varve config explain KEY` prints a key's whole description; `varve config list` and `get` show [what counts in a running cluster](topics.md#change-settings). The settings, without secrets, are also [kept in the bucket](restore-cluster.md#the-brokers-settings): a restored cluster has the lost one's topic defaults wherever its own file sets none.
 
         | status | what it means to set the key |
         |---|---|

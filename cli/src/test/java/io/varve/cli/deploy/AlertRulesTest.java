@@ -57,7 +57,7 @@ class AlertRulesTest {
 
     @Test
     void everyRuleHasARemedyAndLeadsToASectionOfTheDocs() throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "monitoring.md"));
+        String page = Files.readString(Path.of("..", "docs", "alerts.md"));
         for (JsonNode rule : rules()) {
             String name = rule.path("alert").asText();
             String[] link = rule.at("/annotations/docs").asText().split("#", 2);

@@ -36,9 +36,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Goal: the steps of docs/security.md make a running plain cluster a safe one, and no client sees
-/// an error that it does not retry. Method: three brokers as processes and Kafka's clients; at the
-/// end all brokers are killed under load, and restored with the key.
+/// Goal: the steps of docs/secure-running-cluster.md make a running plain cluster a safe one, and
+/// no client sees an error that it does not retry. Method: three brokers as processes and Kafka's
+/// clients; at the end all brokers are killed under load, and restored with the key.
 @Tag("long")
 class BecomeSecureIT {
     private static final List<Integer> BROKERS = List.of(1, 2, 3);

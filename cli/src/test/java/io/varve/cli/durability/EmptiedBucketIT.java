@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Goal: a cluster comes back after every object was deleted or overwritten with the brokers'
 /// credentials. Method: three brokers under load on a MinIO of the test's own. Its settings, the
-/// brokers' policy and the commands are taken from docs/recovery.md. The restore goes back
+/// brokers' policy and the commands are taken from docs/protect-bucket.md. The restore goes back
 /// `-Dattack.seconds` (60); `-Dattack.encrypted=true` encrypts the bucket first.
 @Tag("long")
 class EmptiedBucketIT {
@@ -307,11 +307,11 @@ class EmptiedBucketIT {
         return restoredUntil;
     }
 
-    /// The block of the section that has this text.
+    /// The block of the page that has this text.
     private static String documented(String language, String text) throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "recovery.md"));
+        String page = Files.readString(Path.of("..", "docs", "protect-bucket.md"));
         return Pattern.compile("(?s)```" + language + "\n(.*?)\n```")
-                .matcher(page.substring(page.indexOf("## When the bucket itself is attacked")))
+                .matcher(page)
                 .results()
                 .map(block -> block.group(1))
                 .filter(block -> block.contains(text))

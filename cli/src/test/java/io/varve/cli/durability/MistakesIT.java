@@ -103,7 +103,7 @@ class MistakesIT {
         mend("a group was reset", () -> admin.deleteConsumerGroups(List.of(GROUP)).all().get());
         mend("a topic was deleted", () -> admin.deleteTopics(List.of(ORDERS.topic())).all().get());
         mend(
-                "records were cut off",
+                "records were deleted",
                 () ->
                         admin.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(-1)))
                                 .all()
@@ -114,7 +114,7 @@ class MistakesIT {
     @Tag("long")
     void retentionAndTombstonesAreUndoneAndTheWholeClusterGoesBackAndForth() throws Exception {
         mend(
-                "records were cut off",
+                "records were deleted",
                 () -> {
                     AlterConfigOp shortest =
                             new AlterConfigOp(

@@ -73,7 +73,7 @@ class RehearsalIT {
     private static final long ROUND_MS = 25;
     private static final int ROUNDS_BEFORE = 200;
 
-    /// As docs/recovery.md says.
+    /// As docs/rehearse.md says.
     private static final String READ_ONLY =
             """
             {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": ["s3:GetObject", "s3:ListBucket"],

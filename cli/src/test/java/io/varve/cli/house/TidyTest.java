@@ -244,7 +244,8 @@ class TidyTest {
         for (Path file : files("")) {
             String name = name(file);
             Stream<String> parts = Stream.empty();
-            if (name.matches("(README|docs/(?!TESTING)[^/]+|packaging/.+|deploy/.+)\\.md")) {
+            if (name.matches(
+                    "(README|docs/(?!TESTING)(reference/)?[^/]+|packaging/.+|deploy/.+)\\.md")) {
                 String page = Files.readString(file);
                 parts =
                         Stream.concat(
@@ -263,7 +264,7 @@ class TidyTest {
     }
 
     /// What a page's headings are called in links, as GitHub does it.
-    private static Set<String> anchors(String page) {
+    static Set<String> anchors(String page) {
         return HEADING.matcher(FENCE.matcher(page).replaceAll(""))
                 .results()
                 .map(heading ->

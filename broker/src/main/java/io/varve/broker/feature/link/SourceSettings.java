@@ -113,7 +113,7 @@ public final class SourceSettings {
                             ? "a broker reads no files for a link: give the PEM text in"
                                     + " ssl.truststore.certificates, ssl.keystore.key and"
                                     + " ssl.keystore.certificate.chain"
-                            : "remove it; docs/migration.md lists the settings of a link");
+                            : "remove it; docs/reference/links.md lists the settings of a link");
         }
     }
 

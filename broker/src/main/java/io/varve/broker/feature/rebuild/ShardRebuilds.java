@@ -38,7 +38,7 @@ final class ShardRebuilds {
     private static final Duration LEADER_LIMIT = Duration.ofSeconds(60);
     private static final Duration TICK_LIMIT = Duration.ofSeconds(5);
     private static final String WHOLE_CLUSTER =
-            "the metadata shard cannot be rebuilt while the cluster runs. If most of its brokers have lost their disks, stop all brokers and restore the whole cluster with `varve recover run --cluster`: see 'A majority of disks is lost' in docs/operations.md";
+            "the metadata shard cannot be rebuilt while the cluster runs. If most of its brokers have lost their disks, stop all brokers and restore the whole cluster with `varve recover run --cluster`: see docs/lost-disks.md#the-metadata-shard";
 
     /// What shards are rebuilt with.
     public record Parts(

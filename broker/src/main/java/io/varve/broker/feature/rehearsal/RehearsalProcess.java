@@ -36,7 +36,8 @@ final class RehearsalProcess {
     private static final Logger LOG = LoggerFactory.getLogger(RehearsalProcess.class);
     private static final long MIB = 1 << 20;
 
-    /// What a JVM takes beside one and a half times its heap; docs/operations.md has the broker's.
+    /// What a JVM takes beside one and a half times its heap; docs/reference/memory.md has the
+    /// broker's.
     private static final long BROKER_OWN_BYTES = 320 * MIB;
 
     private static final long REHEARSAL_OWN_BYTES = 256 * MIB;
