@@ -311,8 +311,7 @@ final class TopicLeaders {
                     case NOT_LEADER_OR_FOLLOWER, LEADER_NOT_AVAILABLE, OFFSET_NOT_AVAILABLE ->
                             "its leader is changing";
                     case KAFKA_STORAGE_ERROR -> "the bucket or the disk does not give its records";
-                    case CORRUPT_MESSAGE ->
-                            "its data is damaged or missing, see varve bucket audit";
+                    case CORRUPT_MESSAGE -> "its data is damaged or missing, see `varve audit`";
                     default -> error.name();
                 });
         outdated = true;

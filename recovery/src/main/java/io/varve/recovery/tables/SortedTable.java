@@ -56,7 +56,7 @@ final class SortedTable implements AutoCloseable {
 
     private IOException notOurs(String why) {
         return new IOException(
-                "not a table that varve audit has written: file=" + file + ", " + why);
+                "not a table that `varve audit` has written: file=" + file + ", " + why);
     }
 
     /// Goes forward to a key, or to the first one behind it.
