@@ -458,7 +458,7 @@ public final class RecoveryRun {
                             + withdrawn.get()
                             + "; run again to claim the next one");
         }
-        progress.done("cut written: generation=" + plan.target());
+        progress.done("start written: generation=" + plan.target());
         return RecoveryReport.of(
                 plan, decided.generation(), decided.fromGeneration(), decided.loweredOffsets());
     }
