@@ -209,7 +209,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- The contract, for object-store-servers and object-store-s3proxy; the bad connection, for cli. -->
+        <!-- The contract, for object-store-servers and object-store-s3proxy; the bad connection, for cli; the store that fails, for all. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

@@ -49,4 +49,26 @@
       <artifactId>kafka-transaction-coordinator</artifactId>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <!-- As in the parent: not with "-Dquick". -->
+      <id>checked</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <!-- The store that fails. -->
+          <groupId>io.varve</groupId>
+          <artifactId>varve-object-store</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.admin;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.varve.manifest.whole.Json;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.util.Optional;
@@ -11,9 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The JSON routes of one broker. Owner: one command or one request.
 public interface BrokerApi {
-    /// Passes over fields that a later version adds.
-    ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     /// Status and body.
     ///
@@ -43,8 +39,8 @@ public interface BrokerApi {
             }
             try {
                 return body instanceof byte[] json
-                        ? JSON.readValue(json, type)
-                        : JSON.convertValue(body, type);
+                        ? Json.LENIENT.readValue(json, type)
+                        : Json.LENIENT.convertValue(body, type);
             } catch (IOException e) {
                 throw new CommandFailure(
                         "broker's answer cannot be read: " + place + ", " + e.getMessage(), e);
@@ -79,6 +75,6 @@ public interface BrokerApi {
 
     /// As [#post], as a value.
     default <T> T post(String path, Class<T> type) throws CommandFailure {
-        return JSON.convertValue(post(path), type);
+        return Json.LENIENT.convertValue(post(path), type);
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.admin;
 
-import io.varve.broker.config.NearestName;
+import io.varve.objectstore.NearestName;
 import java.util.Collection;
 
 /// What a user may have meant by a name that is not there. Stateless.

@@ -179,11 +179,6 @@ public record ArchiveSettings(
                 journals, segments, checkpoints, cleaning, backOff, verification);
     }
 
-    public ArchiveSettings withCheckpoints(Checkpoints checkpoints) {
-        return new ArchiveSettings(
-                journals, segments, checkpoints, cleaning, backOff, verification);
-    }
-
     public ArchiveSettings withCleaning(Cleaning cleaning) {
         return new ArchiveSettings(
                 journals, segments, checkpoints, cleaning, backOff, verification);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.archiver;
 
+import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.checkpoint.JournalRef;
 import io.varve.manifest.generation.ClusterFiles;
 import io.varve.manifest.key.BucketKeys;
@@ -41,14 +42,15 @@ final class LostJournals {
     /// journaler when nothing does.
     ///
     /// @return why it stays; null when it is gone
-    @Nullable String discard(ShadowOpening.Found.Damaged damaged) throws ObjectStoreException {
+    @Nullable String discard(String key, CorruptObjectException damage)
+            throws ObjectStoreException {
         long from = shadow.position().endIndex();
         String problem = problem(from, from);
         if (problem != null) {
-            return "journal is damaged: " + damaged.error().getMessage() + "; " + problem;
+            return "journal is damaged: " + damage.getMessage() + "; " + problem;
         }
-        LOG.error("a journal is damaged, writing it again: key={}", damaged.key(), damaged.error());
-        var _ = context.store().delete(List.of(damaged.key()));
+        LOG.error("a journal is damaged, writing it again: key={}", key, damage);
+        var _ = context.store().delete(List.of(key));
         return null;
     }
 

@@ -8,13 +8,12 @@ import io.varve.manifest.checkpoint.JournalRef;
 import io.varve.manifest.checkpoint.ShardCheckpoint;
 import io.varve.manifest.generation.ClusterFiles;
 import io.varve.manifest.generation.Incarnations;
+import io.varve.manifest.history.JournalCursor;
 import io.varve.manifest.key.BucketKeys;
-import io.varve.manifest.key.ObjectName;
 import io.varve.manifest.pack.PackFacts;
 import io.varve.manifest.pack.PackIndex;
 import io.varve.manifest.pack.PackReader;
 import io.varve.manifest.pack.PackSection;
-import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.ParallelReads;
@@ -35,9 +34,6 @@ import org.slf4j.LoggerFactory;
 /// object; nothing is kept on failure.
 final class ShadowOpening {
     private static final Logger LOG = LoggerFactory.getLogger(ShadowOpening.class);
-
-    /// Journals whose tails are in memory at once.
-    private static final int TAILS_MAX = 100;
 
     private ShadowOpening() {}
 
@@ -105,116 +101,94 @@ final class ShadowOpening {
                 checkpoint == null ? OptionalLong.empty() : OptionalLong.of(checkpoint.endIndex()));
     }
 
-    /// Tails are read side by side, and folded in their order.
     private static @Nullable String foldTails(
             ArchiveContext context,
             ShardSource source,
             ShardShadow shadow,
             Consumer<PackIndex> onJournal)
             throws ObjectStoreException {
-        String prefix = BucketKeys.journalPrefix(source.shard());
-        long from = shadow.position().endIndex();
-        String after = from == 0 ? "" : BucketKeys.journal(source.shard(), from - 1);
         LostJournals lost = new LostJournals(context, source, shadow, onJournal);
-        List<ObjectInfo> page;
-        do {
-            page = context.store().list(prefix, after, TAILS_MAX);
-            List<String> keys =
-                    page.stream()
-                            .map(ObjectInfo::key)
-                            .filter(key -> BucketKeys.parse(key) instanceof ObjectName.Journal)
-                            .toList();
-            for (Found found :
-                    ParallelReads.map(context.readsAtOnce(), keys, key -> find(context, key))) {
-                String problem =
-                        switch (found) {
-                            case Found.Damaged damaged -> lost.discard(damaged);
-                            case Found.Whole(Tail tail) -> {
-                                String missing = lost.writeUntil(firstIndexOf(tail.key()));
-                                yield missing != null
-                                        ? missing
-                                        : JournalCheck.problem(
-                                                tail.index(),
-                                                tail.key(),
-                                                context.clusterId(),
-                                                source,
-                                                shadow.position().endIndex());
+        var cursor =
+                JournalCursor.over(
+                        context.store(),
+                        source.shard(),
+                        context.clusterId(),
+                        shadow.position().endIndex(),
+                        Long.MAX_VALUE,
+                        context.readsAtOnce());
+        for (var step = cursor.next(); step != null; step = cursor.next()) {
+            String key = step.object().key();
+            String problem =
+                    switch (step) {
+                        case JournalCursor.Missing missing -> throw missing.error();
+                        case JournalCursor.Damaged damaged -> lost.discard(key, damaged.error());
+                        case JournalCursor.Foreign foreign
+                                when isMisplaced(context, key, foreign.facts()) ->
+                                lost.discard(
+                                        key,
+                                        new WrongIdentityException(
+                                                "object does not match its key: key="
+                                                        + key
+                                                        + ", facts="
+                                                        + foreign.facts()));
+                        case JournalCursor.Readable read -> {
+                            PackIndex index = read.contents().index();
+                            String missing =
+                                    lost.writeUntil(JournalCursor.firstIndexOf(read.object()));
+                            String wrong =
+                                    missing != null
+                                            ? missing
+                                            : JournalCheck.problem(
+                                                    index,
+                                                    key,
+                                                    context.clusterId(),
+                                                    source,
+                                                    shadow.position().endIndex());
+                            if (wrong == null) {
+                                accept(context, shadow, key, index, read.contents().metadata());
+                                onJournal.accept(index);
                             }
-                        };
-                if (problem != null) {
-                    return problem;
-                }
-                if (found instanceof Found.Whole(Tail tail)) {
-                    accept(context, shadow, tail);
-                    onJournal.accept(tail.index());
-                }
+                            yield wrong;
+                        }
+                    };
+            if (problem != null) {
+                return problem;
             }
-            after = page.isEmpty() ? after : page.getLast().key();
-        } while (page.size() == TAILS_MAX);
+        }
         return null;
     }
 
-    private static long firstIndexOf(String key) {
-        return BucketKeys.parse(key) instanceof ObjectName.Journal name ? name.firstIndex() : 0;
-    }
-
-    /// A journal's index, and the records of the metadata shard.
-    record Tail(String key, PackIndex index, Map<PackSection, ByteBuffer> batches) {}
-
-    /// What is under a journal's key.
-    sealed interface Found {
-        record Whole(Tail tail) implements Found {}
-
-        record Damaged(String key, CorruptObjectException error) implements Found {}
-    }
-
-    /// One that this cluster has under another name was copied there by hand.
-    private static Found find(ArchiveContext context, String key) throws ObjectStoreException {
-        try {
-            Tail tail = read(context.store(), key);
-            PackFacts facts = tail.index().facts();
-            if (facts.clusterId().equals(context.clusterId())
-                    && !key.equals(BucketKeys.journal(facts.shard(), facts.firstIndex()))) {
-                throw new WrongIdentityException(
-                        "object does not match its key: key=" + key + ", facts=" + facts);
-            }
-            return new Found.Whole(tail);
-        } catch (CorruptObjectException e) {
-            return new Found.Damaged(key, e);
-        }
-    }
-
-    private static Tail read(ObjectStore store, String key) throws ObjectStoreException {
-        return read(store, key, PackReader.open(store, key));
-    }
-
-    private static Tail read(ObjectStore store, String key, PackIndex index)
-            throws ObjectStoreException {
-        Map<PackSection, ByteBuffer> batches = new HashMap<>();
-        if (index.facts().shard().isMetadata()) {
-            for (PackSection section : index.sections()) {
-                batches.put(section, PackReader.readSection(store, key, section));
-            }
-        }
-        return new Tail(key, index, batches);
+    /// A journal that this cluster has under another name was copied there by hand.
+    private static boolean isMisplaced(ArchiveContext context, String key, PackFacts facts) {
+        return facts.clusterId().equals(context.clusterId())
+                && !key.equals(BucketKeys.journal(facts.shard(), facts.firstIndex()));
     }
 
     /// Takes in a journal that somebody else put.
     static void take(ArchiveContext context, ShardShadow shadow, PackIndex index, String key)
             throws ObjectStoreException {
-        accept(context, shadow, read(context.store(), key, index));
+        Map<PackSection, ByteBuffer> metadata = new HashMap<>();
+        for (PackSection section :
+                index.facts().shard().isMetadata() ? index.sections() : List.<PackSection>of()) {
+            metadata.put(section, PackReader.readSection(context.store(), key, section));
+        }
+        accept(context, shadow, key, index, metadata);
     }
 
-    private static void accept(ArchiveContext context, ShardShadow shadow, Tail tail) {
-        PackIndex index = tail.index();
+    private static void accept(
+            ArchiveContext context,
+            ShardShadow shadow,
+            String key,
+            PackIndex index,
+            Map<PackSection, ByteBuffer> metadata) {
         shadow.accept(
                 index,
                 new JournalRef(
-                        tail.key(),
+                        key,
                         index.facts().firstIndex(),
                         index.facts().endIndex(),
                         index.objectBytes()),
-                section -> tail.batches().getOrDefault(section, ByteBuffer.allocate(0)),
+                section -> metadata.getOrDefault(section, ByteBuffer.allocate(0)),
                 0,
                 context.settings().verification() == StoreVerification.BY_STORE);
     }

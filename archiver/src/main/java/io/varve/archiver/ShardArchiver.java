@@ -67,12 +67,7 @@ public final class ShardArchiver implements AutoCloseable {
             long archivedEnd,
             long journaledEnd,
             long highWatermark,
-            long localBytes) {
-        /// Committed records that a disaster would cost now.
-        public long unjournaledRecords() {
-            return Math.max(0, highWatermark - journaledEnd);
-        }
-    }
+            long localBytes) {}
 
     /// How the shard's archive stands.
     ///

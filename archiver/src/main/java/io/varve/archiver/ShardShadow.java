@@ -11,7 +11,6 @@ import io.varve.manifest.checkpoint.ShardCheckpoint;
 import io.varve.manifest.checkpoint.ShardCheckpoint.ClosedPartition;
 import io.varve.manifest.history.Break;
 import io.varve.manifest.history.ShardWalk;
-import io.varve.manifest.pack.ControlFact;
 import io.varve.manifest.pack.PackIndex;
 import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.state.AbortedTxn;
@@ -457,14 +456,6 @@ final class ShardShadow {
     /// Journals that are in the bucket and not doomed, oldest first.
     List<JournalRef> journals() {
         return locked(() -> journals.stream().map(JournalCover::ref).toList());
-    }
-
-    /// Facts of partitions whose topic's copy for people must be written again after this journal.
-    static boolean changesTopic(PackSection section) {
-        return section.facts().stream()
-                .anyMatch(fact ->
-                        fact instanceof ControlFact.Opened
-                                || fact instanceof ControlFact.TopicChanged);
     }
 
     private <T> T locked(java.util.function.Supplier<T> read) {

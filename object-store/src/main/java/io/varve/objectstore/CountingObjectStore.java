@@ -2,27 +2,33 @@
 package io.varve.objectstore;
 
 import io.varve.objectstore.RequestCounts.OperationCounts;
-import java.time.Instant;
-import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.ToLongFunction;
 
 /// Counts the requests to another store. Exact: a request is counted when it has ended, once; a
 /// call that is refused for its arguments is no request. What is asked at the start only
 /// ([ObjectStore#traits], [ObjectStore#enclosing]) is not counted. Thread-safe.
 public final class CountingObjectStore extends ForwardingObjectStore {
-    private final ObjectStore store;
+    private static final int OK = 200;
+    private static final int NOT_FOUND = 404;
+
+    private final RequestListener listener;
     private final Map<StoreOperation, Counter> counters = new EnumMap<>(StoreOperation.class);
 
     /// @param store closed by [#close]
     public CountingObjectStore(ObjectStore store) {
+        this(store, RequestListener.NONE);
+    }
+
+    /// @param listener told of each request, with the status that HTTP has for its outcome. So a
+    ///   store without a network shows the same metrics as a service
+    CountingObjectStore(ObjectStore store, RequestListener listener) {
         super(store);
-        this.store = store;
+        this.listener = listener;
         for (StoreOperation operation : StoreOperation.values()) {
             counters.put(operation, new Counter());
         }
@@ -36,77 +42,34 @@ public final class CountingObjectStore extends ForwardingObjectStore {
     }
 
     @Override
-    public ObjectInfo put(String key, ObjectBody body, PutMode mode) throws ObjectStoreException {
-        return count(
-                StoreOperation.PUT, () -> store.put(key, body, mode), info -> 1, ObjectInfo::bytes);
-    }
-
-    @Override
-    public ObjectSlice get(String key, ByteRange range) throws ObjectStoreException {
-        return count(
-                StoreOperation.GET,
-                () -> store.get(key, range),
-                slice -> 1,
-                slice -> slice.bytes().remaining());
-    }
-
-    @Override
-    public Optional<ObjectInfo> head(String key) throws ObjectStoreException {
-        return count(
-                StoreOperation.HEAD,
-                () -> store.head(key),
-                info -> info.isPresent() ? 1 : 0,
-                info -> 0);
-    }
-
-    @Override
-    public List<ObjectInfo> list(String prefix, String startAfter, int maxKeys)
-            throws ObjectStoreException {
-        return count(
-                StoreOperation.LIST,
-                () -> store.list(prefix, startAfter, maxKeys),
-                List::size,
-                page -> 0);
-    }
-
-    @Override
-    public Map<String, DeleteResult> delete(Collection<String> keys) throws ObjectStoreException {
-        return count(StoreOperation.DELETE, () -> store.delete(keys), Map::size, results -> 0);
-    }
-
-    @Override
-    public Instant serverTime() throws ObjectStoreException {
-        return count(StoreOperation.SERVER_TIME, store::serverTime, time -> 0, time -> 0);
-    }
-
-    private <T> T count(
-            StoreOperation operation,
-            Request<T> request,
-            ToLongFunction<T> objects,
-            ToLongFunction<T> bytes)
-            throws ObjectStoreException {
-        Counter counter = counterOf(operation);
+    protected <T> T send(StoreRequest<T> request) throws ObjectStoreException {
+        Counter counter = Objects.requireNonNull(counters.get(request.operation()));
+        long startNs = System.nanoTime();
         T answer;
         try {
-            answer = request.send();
+            answer = super.send(request);
         } catch (ObjectStoreException e) {
             counter.requests.increment();
             counter.failures.increment();
+            listener.answered(request.operation(), status(e), System.nanoTime() - startNs);
             throw e;
         }
-        counter.requests.increment();
-        counter.objects.add(objects.applyAsLong(answer));
-        counter.bytes.add(bytes.applyAsLong(answer));
+        counter.add(answer);
+        listener.answered(
+                request.operation(),
+                answer instanceof Optional<?> found && found.isEmpty() ? NOT_FOUND : OK,
+                System.nanoTime() - startNs);
         return answer;
     }
 
-    private Counter counterOf(StoreOperation operation) {
-        return Objects.requireNonNull(counters.get(operation));
-    }
-
-    @FunctionalInterface
-    private interface Request<T> {
-        T send() throws ObjectStoreException;
+    private static int status(ObjectStoreException error) {
+        return switch (error) {
+            case ObjectStoreException.Transient _ -> 500;
+            case ObjectStoreException.NotFound _ -> NOT_FOUND;
+            case ObjectStoreException.AlreadyExists _ -> 412;
+            case ObjectStoreException.InvalidRange _ -> 416;
+            case ObjectStoreException.Denied _ -> 403;
+        };
     }
 
     private static final class Counter {
@@ -114,6 +77,24 @@ public final class CountingObjectStore extends ForwardingObjectStore {
         private final LongAdder failures = new LongAdder();
         private final LongAdder objects = new LongAdder();
         private final LongAdder bytes = new LongAdder();
+
+        void add(Object answer) {
+            requests.increment();
+            objects.add(
+                    switch (answer) {
+                        case ObjectInfo _, ObjectSlice _ -> 1;
+                        case Optional<?> found -> found.isPresent() ? 1 : 0;
+                        case List<?> page -> page.size();
+                        case Map<?, ?> deleted -> deleted.size();
+                        default -> 0;
+                    });
+            bytes.add(
+                    switch (answer) {
+                        case ObjectInfo put -> put.bytes();
+                        case ObjectSlice read -> read.bytes().remaining();
+                        default -> 0;
+                    });
+        }
 
         OperationCounts counts() {
             return new OperationCounts(requests.sum(), failures.sum(), objects.sum(), bytes.sum());

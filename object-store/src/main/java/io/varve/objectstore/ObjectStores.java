@@ -151,7 +151,7 @@ public final class ObjectStores {
 
     /// Calls of what has no network stand for requests.
     private static ObjectStore told(ObjectStore store, StoreAccess access) {
-        return new ToldObjectStore(store, access.requests());
+        return new CountingObjectStore(store, access.requests());
     }
 
     private static ObjectStore openAzure(AzureAddress address, StoreAccess access)

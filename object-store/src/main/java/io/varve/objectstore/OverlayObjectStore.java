@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.objectstore;
 
-import io.varve.objectstore.versions.PastView;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /// A writable copy of a bucket that is only read: puts go to another store and hide the bucket's
 /// objects of the same keys. Deletions of the bucket's objects are remembered in memory.
 /// Thread-safe.
-public final class OverlayObjectStore implements ObjectStore {
+public final class OverlayObjectStore extends ForwardingObjectStore {
     /// Deleted objects of the bucket that are remembered, at about 200 bytes each.
     private static final int DELETED_MAX = 100_000;
 
@@ -30,6 +28,7 @@ public final class OverlayObjectStore implements ObjectStore {
     }
 
     OverlayObjectStore(UnwritableObjectStore lower, ObjectStore upper, int deletedMax) {
+        super(lower);
         this.deletedMax = deletedMax;
         this.lower = lower;
         this.upper = upper;
@@ -97,11 +96,6 @@ public final class OverlayObjectStore implements ObjectStore {
         return upper.delete(keys);
     }
 
-    @Override
-    public Instant serverTime() throws ObjectStoreException {
-        return lower.serverTime();
-    }
-
     /// Never the bucket's: commands ask a broker for this URL, and write there.
     @Override
     public String url() {
@@ -114,18 +108,8 @@ public final class OverlayObjectStore implements ObjectStore {
     }
 
     @Override
-    public Optional<PastView> past() {
-        return lower.past();
-    }
-
-    @Override
     public StoreTraits traits() {
         return StoreTraits.PLAIN;
-    }
-
-    @Override
-    public List<EnclosingObject> enclosing(String name) throws ObjectStoreException {
-        return lower.enclosing(name);
     }
 
     @Override

@@ -1,37 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.objectstore;
 
-import io.varve.objectstore.versions.PastView;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Collection;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/// A bucket that can only be read. It passes on the calls that read, one by one, and so does not
-/// extend [ForwardingObjectStore]: a method that is added to [ObjectStore] does not get through.
-/// Thread-safe.
-public final class UnwritableObjectStore implements ObjectStore {
-    private final ObjectStore bucket;
-    private final InstantSource clock;
+/// A bucket that can only be read. Thread-safe.
+public final class UnwritableObjectStore extends ForwardingObjectStore {
+    private final @Nullable InstantSource clock;
 
     /// @param bucket closed by [#close]
-    /// @param clock the host's, for a directory, which tells its time only by writing a file
-    public UnwritableObjectStore(ObjectStore bucket, InstantSource clock) {
-        this.bucket = bucket;
+    /// @param clock the host's, for a directory, which tells its time only by writing a temporary
+    ///   file; null to let it do so
+    public UnwritableObjectStore(ObjectStore bucket, @Nullable InstantSource clock) {
+        super(bucket);
         this.clock = clock;
     }
 
     @Override
-    public ObjectInfo put(String key, ObjectBody body, PutMode mode) throws ObjectStoreException {
-        throw refusal("put: key=" + key);
-    }
-
-    @Override
-    public Map<String, DeleteResult> delete(Collection<String> keys) throws ObjectStoreException {
-        throw refusal("delete: keys=" + keys.size());
+    protected <T> T send(StoreRequest<T> request) throws ObjectStoreException {
+        return switch (request.operation()) {
+            case GET, HEAD, LIST, SERVER_TIME -> super.send(request);
+            case PUT -> throw refusal("put: key=" + request.key());
+            case DELETE -> throw refusal("delete");
+        };
     }
 
     private ObjectStoreException refusal(String call) {
@@ -40,48 +32,7 @@ public final class UnwritableObjectStore implements ObjectStore {
     }
 
     @Override
-    public ObjectSlice get(String key, ByteRange range) throws ObjectStoreException {
-        return bucket.get(key, range);
-    }
-
-    @Override
-    public Optional<ObjectInfo> head(String key) throws ObjectStoreException {
-        return bucket.head(key);
-    }
-
-    @Override
-    public List<ObjectInfo> list(String prefix, String startAfter, int maxKeys)
-            throws ObjectStoreException {
-        return bucket.list(prefix, startAfter, maxKeys);
-    }
-
-    @Override
     public Instant serverTime() throws ObjectStoreException {
-        return bucket.directory().isPresent() ? clock.instant() : bucket.serverTime();
-    }
-
-    @Override
-    public String url() {
-        return bucket.url();
-    }
-
-    @Override
-    public List<EnclosingObject> enclosing(String name) throws ObjectStoreException {
-        return bucket.enclosing(name);
-    }
-
-    @Override
-    public Optional<PastView> past() {
-        return bucket.past();
-    }
-
-    @Override
-    public Predicate<String> goneAtSource() throws ObjectStoreException {
-        return bucket.goneAtSource();
-    }
-
-    @Override
-    public void close() {
-        bucket.close();
+        return clock != null && directory().isPresent() ? clock.instant() : super.serverTime();
     }
 }

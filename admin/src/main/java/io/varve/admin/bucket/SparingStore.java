@@ -1,24 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.admin.bucket;
 
-import io.varve.objectstore.ByteRange;
-import io.varve.objectstore.ForwardingObjectStore;
+import io.varve.objectstore.LimitedObjectStore;
 import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectSlice;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.ParallelReads;
+import io.varve.objectstore.StoreOperation;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.ToLongFunction;
 
 /// The bucket for long work in a console. Its reads are paced, and they fail once the work is
 /// stopped or the heap has run out. Thread-safe; closing it does nothing.
-public final class SparingStore extends ForwardingObjectStore {
+public final class SparingStore extends LimitedObjectStore {
     /// A quarter of the requests that a broker's background work may have in flight.
     static final int AT_ONCE_IN_BROKER = 8;
 
@@ -34,24 +31,23 @@ public final class SparingStore extends ForwardingObjectStore {
     private static final int KEPT_BYTES_MIN = 16 << 10;
 
     private final boolean paced;
-    private final Semaphore permits;
+
     private final HeapReserve reserve =
             new HeapReserve(Math.min(RESERVE_BYTES_MAX, Runtime.getRuntime().maxMemory() / 8));
     private final AtomicLong freeAtNs = new AtomicLong(System.nanoTime());
     private volatile boolean stopped;
     private volatile boolean writing;
 
-    @FunctionalInterface
-    private interface Read<T> {
-        T run() throws ObjectStoreException;
-    }
-
     /// @param inBroker false where nothing else needs the bucket and the processors
     public SparingStore(ObjectStore store, boolean inBroker) {
-        super(store);
+        super(
+                store,
+                inBroker ? AT_ONCE_IN_BROKER : ParallelReads.ALL_CONNECTIONS,
+                request ->
+                        request.changes() || request.operation() == StoreOperation.SERVER_TIME
+                                ? 0
+                                : 1);
         this.paced = inBroker;
-        this.permits =
-                new Semaphore(inBroker ? AT_ONCE_IN_BROKER : ParallelReads.ALL_CONNECTIONS, true);
     }
 
     public void stop() {
@@ -76,40 +72,26 @@ public final class SparingStore extends ForwardingObjectStore {
     }
 
     @Override
-    public ObjectSlice get(String key, ByteRange range) throws ObjectStoreException {
-        return read(() -> super.get(key, range), slice -> slice.bytes().remaining());
-    }
-
-    @Override
-    public Optional<ObjectInfo> head(String key) throws ObjectStoreException {
-        return read(() -> super.head(key), _ -> 0);
-    }
-
-    @Override
-    public List<ObjectInfo> list(String prefix, String startAfter, int maxKeys)
-            throws ObjectStoreException {
-        return read(
-                () -> super.list(prefix, startAfter, maxKeys),
-                page -> page.stream().mapToLong(object -> object.key().length()).sum());
-    }
-
-    private <T> T read(Read<T> read, ToLongFunction<T> size) throws ObjectStoreException {
-        permits.acquireUninterruptibly();
-        try {
-            if (!writing) {
-                check();
-            }
-            awaitTurn();
-            T answer = read.run();
-            long bytes = size.applyAsLong(answer);
-            reserve.grow(Math.max(KEPT_BYTES_MIN, bytes));
-            if (paced) {
-                charge(bytes);
-            }
-            return answer;
-        } finally {
-            permits.release();
+    protected <T> T admitted(StoreRequest<T> read) throws ObjectStoreException {
+        if (!writing) {
+            check();
         }
+        awaitTurn();
+        T answer = super.admitted(read);
+        long bytes =
+                switch (answer) {
+                    case ObjectSlice slice -> slice.bytes().remaining();
+                    case List<?> page ->
+                            page.stream()
+                                    .mapToLong(object -> ((ObjectInfo) object).key().length())
+                                    .sum();
+                    default -> 0;
+                };
+        reserve.grow(Math.max(KEPT_BYTES_MIN, bytes));
+        if (paced) {
+            charge(bytes);
+        }
+        return answer;
     }
 
     private void awaitTurn() {

@@ -9,6 +9,7 @@ import io.varve.admin.CommandFailure;
 import io.varve.admin.cluster.Attempt;
 import io.varve.broker.feature.link.LinkRoutes;
 import io.varve.broker.feature.link.LinkStatus;
+import io.varve.manifest.whole.Json;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.List;
@@ -115,7 +116,7 @@ public final class Links {
 
     private LinkStatus post(String path, Object body) throws CommandFailure {
         return broker().send(
-                        "POST", path, BrokerApi.JSON.valueToTree(body).toString().getBytes(UTF_8))
+                        "POST", path, Json.LENIENT.valueToTree(body).toString().getBytes(UTF_8))
                 .as(LinkStatus.class);
     }
 

@@ -9,6 +9,7 @@ import io.varve.admin.CommandFailure;
 import io.varve.admin.cluster.Attempt;
 import io.varve.broker.feature.mount.MountRoutes;
 import io.varve.broker.feature.mount.MountStatus;
+import io.varve.manifest.whole.Json;
 import java.net.URLEncoder;
 import java.time.Duration;
 
@@ -40,7 +41,7 @@ public record Mounts(Cluster cluster) {
         return broker().send(
                         "POST",
                         path(name),
-                        BrokerApi.JSON.valueToTree(mount).toString().getBytes(UTF_8))
+                        Json.LENIENT.valueToTree(mount).toString().getBytes(UTF_8))
                 .as(MountStatus.class);
     }
 

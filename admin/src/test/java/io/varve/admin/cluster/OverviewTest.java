@@ -18,6 +18,7 @@ import io.varve.broker.http.AdminView.ClusterState;
 import io.varve.broker.http.AdminView.Job;
 import io.varve.broker.http.AdminView.ShardState;
 import io.varve.broker.http.AdminView.ShardStatus;
+import io.varve.manifest.whole.Json;
 import io.varve.recovery.audit.AuditSummary;
 import java.time.Duration;
 import java.util.List;
@@ -178,7 +179,7 @@ class OverviewTest {
                         new BrokerApi.Answer(
                                 "",
                                 routes.containsKey(path) ? 200 : 404,
-                                BrokerApi.JSON.valueToTree(routes.getOrDefault(path, "")));
+                                Json.LENIENT.valueToTree(routes.getOrDefault(path, "")));
 
         Survey survey = Survey.of(List.of(older, answering(report(1))), Duration.ofMinutes(1));
 
@@ -254,7 +255,7 @@ class OverviewTest {
     }
 
     private static BrokerApi answering(BrokerReport report) {
-        return (_, _, _) -> new BrokerApi.Answer("", 200, BrokerApi.JSON.valueToTree(report));
+        return (_, _, _) -> new BrokerApi.Answer("", 200, Json.LENIENT.valueToTree(report));
     }
 
     private BrokerReport report(int id) {

@@ -3,8 +3,8 @@ package io.varve.broker.audit;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.BooleanNode;
+import io.varve.manifest.whole.Json;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
@@ -41,7 +41,7 @@ public record AuditEntry(
         String result,
         String position) {
     private static final int DETAIL_CHARS_MAX = 1_000;
-    private static final ObjectMapper JSON = new ObjectMapper();
+
     private static final Set<String> NOISE =
             Set.of("timeoutMs", "iterations", "salt", "saltedPassword", "hmac");
 
@@ -63,7 +63,7 @@ public record AuditEntry(
     /// Empty for what is no whole line, as after a crash.
     static Optional<AuditEntry> parse(int broker, String text, String position) {
         try {
-            JsonNode line = JSON.readTree(text);
+            JsonNode line = Json.STRICT.readTree(text);
             String time = Instant.parse(line.path("time").asText()).toString();
             String request = line.path("request").asText();
             StringJoiner words = new StringJoiner(" ");

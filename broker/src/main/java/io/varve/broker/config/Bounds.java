@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.config;
 
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
@@ -53,12 +51,6 @@ final class Bounds {
                 value ->
                         value.equals(BrokerKeys.OFF)
                                 || CronLine.parse(value.toString()).isPresent());
-    }
-
-    static ConfigDef.Validator oneOf(Set<String> allowed) {
-        return named(
-                "one of " + String.join(", ", new TreeSet<>(allowed)),
-                value -> allowed.contains(value.toString()));
     }
 
     private static ConfigDef.Validator named(String allowed, Predicate<Object> test) {

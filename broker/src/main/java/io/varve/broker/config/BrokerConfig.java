@@ -203,9 +203,4 @@ public record BrokerConfig(
                 values,
                 warnings);
     }
-
-    /// The first Kafka listener: what a broker calls itself by.
-    public Endpoint firstAdvertised() {
-        return listeners.advertised().getFirst();
-    }
 }

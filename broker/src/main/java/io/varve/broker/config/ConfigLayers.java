@@ -2,6 +2,7 @@
 package io.varve.broker.config;
 
 import io.varve.objectstore.BucketSettings;
+import io.varve.objectstore.NearestName;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.config;
 
+import io.varve.objectstore.NearestName;
 import java.util.Map;
 import java.util.Optional;
 

@@ -2,7 +2,7 @@
 package io.varve.broker.http;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.varve.manifest.whole.Json;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +21,6 @@ public record HttpAnswer(
         Map<String, String> headers,
         @Nullable Streamed stream,
         @Nullable Object value) {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /// Writes a long answer. When it throws, the connection is closed before the answer's end, so
     /// that the client does not take a part for the whole.
@@ -62,7 +61,7 @@ public record HttpAnswer(
     @Override
     public byte[] body() {
         try {
-            return value == null ? body : JSON.writeValueAsBytes(value);
+            return value == null ? body : Json.STRICT.writeValueAsBytes(value);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("answer is no JSON: " + e.getMessage(), e);
         }

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.http;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.broker.api.ForwardedUser;
 import io.varve.broker.network.InnerRequests;
 import io.varve.broker.network.RequestErrors;
 import io.varve.broker.network.RequestHandler;
+import io.varve.broker.peers.Codec;
 import io.varve.broker.peers.PeerRequests;
 import io.varve.broker.peers.PeerView;
 import io.varve.broker.raft.PeerClient;
@@ -42,7 +41,9 @@ public final class InnerCalls {
     private static final String KAFKA = "user-request";
     private static final String ROUTE = "user-route";
     private static final String CLIENT_ID = "varve-console";
-    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private static final Codec<RouteCall> CALL = Codec.json(RouteCall.class);
+    private static final Codec<RouteAnswer> ANSWER = Codec.json(RouteAnswer.class);
     private static final NodeApiVersions VERSIONS = NodeApiVersions.create();
 
     private final PeerView view;
@@ -147,9 +148,9 @@ public final class InnerCalls {
             return CompletableFuture.supplyAsync(() -> answer(call), workers)
                     .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
         }
-        return send(broker, ROUTE, write(call), limit)
+        return send(broker, ROUTE, CALL.writer().apply(call), limit)
                 .thenApply(bytes -> {
-                    RouteAnswer answer = read(bytes, RouteAnswer.class);
+                    RouteAnswer answer = ANSWER.reader().apply(bytes);
                     return new HttpAnswer(answer.status(), answer.contentType(), answer.body());
                 });
     }
@@ -200,12 +201,13 @@ public final class InnerCalls {
                 message ->
                         CompletableFuture.supplyAsync(
                                 () -> {
-                                    HttpAnswer answer = answer(read(message, RouteCall.class));
-                                    return write(
-                                            new RouteAnswer(
-                                                    answer.status(),
-                                                    answer.contentType(),
-                                                    answer.body()));
+                                    HttpAnswer answer = answer(CALL.reader().apply(message));
+                                    return ANSWER.writer()
+                                            .apply(
+                                                    new RouteAnswer(
+                                                            answer.status(),
+                                                            answer.contentType(),
+                                                            answer.body()));
                                 },
                                 workers));
     }
@@ -259,23 +261,5 @@ public final class InnerCalls {
             throw new IllegalStateException("broker is starting");
         }
         return part;
-    }
-
-    private static byte[] write(Object value) {
-        try {
-            return JSON.writeValueAsBytes(value);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static <T> T read(byte[] json, Class<T> type) {
-        try {
-            return JSON.readerFor(type)
-                    .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                    .readValue(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

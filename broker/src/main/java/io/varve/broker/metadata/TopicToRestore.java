@@ -3,12 +3,12 @@ package io.varve.broker.metadata;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.manifest.metadata.HiddenStretch;
 import io.varve.manifest.metadata.RestoredRow;
 import io.varve.manifest.metadata.RetentionGuard;
+import io.varve.manifest.whole.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ public record TopicToRestore(
         Optional<Uuid> from,
         Map<String, Map<Integer, Long>> shareStarts,
         List<HiddenStretch> hidden) {
-    private static final ObjectMapper JSON = new ObjectMapper();
+
     private static final TypeReference<Map<String, Map<Integer, Long>>> SHARE_STARTS =
             new TypeReference<>() {};
 
@@ -85,7 +85,8 @@ public record TopicToRestore(
 
     ObjectNode toNode() {
         ObjectNode node =
-                JSON.createObjectNode()
+                Json.STRICT
+                        .createObjectNode()
                         .put("name", name)
                         .put("topicId", id.toString())
                         .put("generation", generation)
@@ -97,10 +98,10 @@ public record TopicToRestore(
         guard.ifPresent(known -> node.put("retentionGuard", known.toLine()));
         from.ifPresent(known -> node.put("fromTopicId", known.toString()));
         if (!shareStarts.isEmpty()) {
-            node.set("shareStarts", JSON.valueToTree(shareStarts));
+            node.set("shareStarts", Json.STRICT.valueToTree(shareStarts));
         }
         if (!hidden.isEmpty()) {
-            node.set("leftOut", JSON.valueToTree(HiddenStretch.toRows(hidden)));
+            node.set("leftOut", Json.STRICT.valueToTree(HiddenStretch.toRows(hidden)));
         }
         return node;
     }
@@ -112,7 +113,7 @@ public record TopicToRestore(
 
     static JsonNode parse(byte[] json) {
         try {
-            return JSON.readTree(json);
+            return Json.STRICT.readTree(json);
         } catch (IOException e) {
             throw new IllegalArgumentException("no JSON: " + e.getMessage(), e);
         }
@@ -143,7 +144,7 @@ public record TopicToRestore(
                         .map(RetentionGuard::fromLine),
                 Optional.ofNullable(node.path("fromTopicId").textValue()).map(Uuid::fromString),
                 node.has("shareStarts")
-                        ? JSON.convertValue(node.get("shareStarts"), SHARE_STARTS)
+                        ? Json.STRICT.convertValue(node.get("shareStarts"), SHARE_STARTS)
                         : Map.of(),
                 HiddenStretch.fromRows(hidden));
     }

@@ -2,9 +2,9 @@
 package io.varve.broker.metadata;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.varve.manifest.whole.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +16,6 @@ import org.apache.kafka.common.Uuid;
 /// @param run, outcome see [RestoreOutcomes]
 public record TopicsToRestore(
         String run, List<TopicToRestore> topics, List<Uuid> replaced, String outcome) {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     public TopicsToRestore {
         topics = List.copyOf(topics);
@@ -28,7 +27,7 @@ public record TopicsToRestore(
     }
 
     public byte[] toJson() {
-        ObjectNode node = JSON.createObjectNode().put("run", run).put("outcome", outcome);
+        ObjectNode node = Json.STRICT.createObjectNode().put("run", run).put("outcome", outcome);
         ArrayNode rows = node.putArray("topics");
         topics.forEach(topic -> rows.add(topic.toNode()));
         ArrayNode ids = node.putArray("replaced");

@@ -3,13 +3,17 @@ package io.varve.broker.server;
 
 import io.varve.archiver.ArchiveContext;
 import io.varve.archiver.ArchiveSettings;
-import io.varve.archiver.BoundedReads;
 import io.varve.archiver.SharedMemory;
 import io.varve.archiver.StoreVerification;
 import io.varve.broker.config.BrokerConfig;
 import io.varve.broker.disk.DiskPressure;
 import io.varve.broker.memory.MemoryBudget;
 import io.varve.broker.memory.MemoryBudget.Part;
+import io.varve.manifest.key.BucketKeys;
+import io.varve.manifest.key.ObjectName;
+import io.varve.objectstore.ByteRange;
+import io.varve.objectstore.ForwardingObjectStore;
+import io.varve.objectstore.LimitedObjectStore;
 import io.varve.objectstore.ParallelReads;
 import io.varve.objectstore.governed.GovernedBucket;
 import io.varve.objectstore.governed.Priority;
@@ -19,6 +23,8 @@ import java.time.InstantSource;
 
 /// What this broker's configuration tells its archivers. Stateless.
 final class BrokerArchive {
+    private static final int LARGE_READ_BYTES = 512 << 10;
+
     private BrokerArchive() {}
 
     /// Memory for keys while one partition is compacted, if the budget has as much for two.
@@ -39,12 +45,13 @@ final class BrokerArchive {
             InstantSource clock,
             MemoryBudget budget) {
         var reads =
-                new BoundedReads(
+                new LimitedObjectStore(
                         bucket.as(Priority.BACKGROUND),
-                        Math.toIntExact(budget.limit(Part.ARCHIVER)));
+                        Math.toIntExact(budget.limit(Part.ARCHIVER)),
+                        BrokerArchive::largeReadBytes);
         var journals = new SharedMemory(budget.limit(Part.JOURNALS));
         var keys = new SharedMemory(budget.limit(Part.COMPACTION));
-        budget.watch(Part.ARCHIVER, reads::bytes);
+        budget.watch(Part.ARCHIVER, reads::inFlight);
         budget.watch(Part.JOURNALS, journals::bytes);
         budget.watch(Part.COMPACTION, keys::bytes);
         return new ArchiveContext(
@@ -90,5 +97,16 @@ final class BrokerArchive {
                                 archive.deleteGraceMs(),
                                 archive.topicUndeleteMs(),
                                 archive.scrubMs()));
+    }
+
+    /// Objects other than packs are asked for with their largest possible size, and are small.
+    private static int largeReadBytes(ForwardingObjectStore.StoreRequest<?> request) {
+        if (!(request.range() instanceof ByteRange.Span span) || span.length() < LARGE_READ_BYTES) {
+            return 0;
+        }
+        ObjectName name = BucketKeys.parse(request.key());
+        return name instanceof ObjectName.Segment || name instanceof ObjectName.Journal
+                ? span.length()
+                : 0;
     }
 }

@@ -2,8 +2,7 @@
 package io.varve.cli.audit;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.varve.manifest.whole.Json;
 import io.varve.recovery.audit.AuditView;
 import io.varve.recovery.audit.AuditView.Found;
 import io.varve.recovery.tables.AuditFolder;
@@ -15,8 +14,6 @@ import java.util.stream.Collectors;
 
 /// The report in a folder that `varve audit --parquet` wrote. Immutable.
 record WrittenAudit(Path folder, AuditView report) {
-    private static final ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     /// @throws IOException there is none
     static WrittenAudit read(Path folder) throws IOException {
@@ -28,7 +25,7 @@ record WrittenAudit(Path folder, AuditView report) {
                             + "; give one that varve audit --parquet has written");
         }
         try {
-            AuditView report = JSON.readValue(file.toFile(), AuditView.class);
+            AuditView report = Json.LENIENT.readValue(file.toFile(), AuditView.class);
             if (report == null || report.findings() == null || report.counts() == null) {
                 throw new IOException("not the report of an audit: file=" + file);
             }

@@ -2,8 +2,8 @@
 package io.varve.cli.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.admin.CommandFailure;
+import io.varve.manifest.whole.Json;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ record Promises(
 
     /// @param json the output of `recover run -o json`
     static Promises parse(String json) throws CommandFailure, IOException {
-        JsonNode report = new ObjectMapper().readTree(json);
+        JsonNode report = Json.LENIENT.readTree(json);
         JsonNode until = report.path("restoredUntil");
         JsonNode seconds = report.path("rpo").path("seconds");
         if (!until.isTextual() || !seconds.isNumber()) {

@@ -2,25 +2,28 @@
 package io.varve.cli.export;
 
 import io.varve.admin.CommandFailure;
+import io.varve.admin.export.Export;
+import io.varve.admin.export.ExportReport;
 import io.varve.cli.recover.MomentOptions;
 import io.varve.cli.shell.BucketAccess;
+import io.varve.cli.shell.CommandConfig;
 import io.varve.cli.shell.ExitCode;
 import io.varve.cli.shell.Output;
 import io.varve.cli.shell.ProgressLine;
+import io.varve.cli.shell.Table;
 import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.VersionTooNewException;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.recovery.RecoveryException;
-import io.varve.recovery.export.CommittedRecords;
-import io.varve.recovery.export.ExportPlanner;
-import io.varve.recovery.export.ExportTopic;
 import io.varve.recovery.snapshot.Moment;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.concurrent.Callable;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +46,6 @@ import picocli.CommandLine.Option;
             "  varve export --bucket s3://varve/prod --topic orders --at 14:02 --parquet out"
         })
 public final class ExportCommand implements Callable<Integer> {
-    /// Of the records that all lanes together have read ahead.
-    private static final long READ_AHEAD_BYTES_MAX = 256 << 20;
 
     @Mixin private final Output output = new Output();
     @Mixin private final BucketAccess bucket = new BucketAccess();
@@ -100,35 +101,26 @@ public final class ExportCommand implements Callable<Integer> {
         List<String> names = topics.stream().map(String::strip).toList();
         ExportReport report = new ExportReport();
         try (ObjectStore store = bucket.openUnwritable();
-                KafkaTarget target = to == null ? null : KafkaTarget.connect(to, toConfig);
                 ProgressLine _ = ProgressLine.onTerminal(output, report::progress)) {
-            ExportPlanner planner = new ExportPlanner(store, target != null, acceptLoss);
-            List<ExportTopic> planned =
-                    planner.plan(names, wanted, moment.given() ? moment.typed() : "newest");
-            // A cluster that was the target of an export has this topic, and a pattern may match
-            // it.
-            if (planned.size() > 1) {
-                planned =
-                        planned.stream()
-                                .filter(topic -> !topic.name().equals(ExportLog.TOPIC))
-                                .toList();
-            }
-            long heapBytes = Runtime.getRuntime().maxMemory();
-            int lanes =
-                    Math.min(
-                            Lanes.countFor(heapBytes, target == null),
-                            planned.stream().mapToInt(topic -> topic.partitions().size()).sum());
-            var source =
-                    new CommittedRecords.Source(
+            Export export =
+                    new Export(
                             store,
-                            Math.min(READ_AHEAD_BYTES_MAX, heapBytes / 8) / lanes,
-                            acceptLoss);
-            if (target != null) {
-                new KafkaExport(target, planner, source, lanes, report)
-                        .run(planned, replicationFactor, applyRetention);
+                            names,
+                            wanted,
+                            moment.given() ? moment.typed() : "newest",
+                            acceptLoss,
+                            report);
+            if (to != null) {
+                export.toKafka(
+                        to,
+                        toConfig == null
+                                ? new Properties()
+                                : CommandConfig.read("--to-config", toConfig, false),
+                        replicationFactor,
+                        applyRetention,
+                        InstantSource.system());
             } else {
-                new ParquetExport(Objects.requireNonNull(parquet), planner, source, lanes, report)
-                        .run(planned);
+                export.toParquet(Objects.requireNonNull(parquet));
             }
         } catch (RecoveryException | VersionTooNewException e) {
             throw new CommandFailure(String.valueOf(e.getMessage()), e);
@@ -144,7 +136,7 @@ public final class ExportCommand implements Callable<Integer> {
                     "the export is not complete: --to=" + to + ": " + e.getMessage(), e);
         }
         ExportReport.View view = report.view();
-        output.print(view, view.text());
+        output.print(view, text(view));
         return view.complete() ? ExitCode.DONE : ExitCode.BAD_NEWS;
     }
 
@@ -159,5 +151,39 @@ public final class ExportCommand implements Callable<Integer> {
         if (replicationFactor != null && replicationFactor < 1) {
             throw new CommandFailure("--replication-factor must be at least 1");
         }
+    }
+
+    private static String text(ExportReport.View view) {
+        Table table =
+                new Table(
+                        "TOPIC",
+                        "PARTITIONS",
+                        "CUT",
+                        "RECORDS",
+                        "WRITTEN NOW",
+                        "OPEN TRANSACTIONS");
+        view.topics()
+                .forEach(topic ->
+                        table.row(
+                                topic.name(),
+                                topic.partitions(),
+                                Objects.requireNonNullElse(topic.cut(), "-"),
+                                topic.records(),
+                                topic.written(),
+                                topic.openTransactions()));
+        StringBuilder text = new StringBuilder(table.toString());
+        if (!view.groups().isEmpty()) {
+            text.append("offsets committed for: ")
+                    .append(String.join(", ", view.groups()))
+                    .append('\n');
+        }
+        view.warnings().forEach(line -> text.append("warning: ").append(line).append('\n'));
+        view.groupsLeft().forEach(line -> text.append("not committed: ").append(line).append('\n'));
+        view.lost().forEach(line -> text.append("lost: ").append(line).append('\n'));
+        return text.append(
+                        view.complete()
+                                ? "the export is complete\n"
+                                : "the export is NOT complete\n")
+                .toString();
     }
 }

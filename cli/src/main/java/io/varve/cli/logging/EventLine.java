@@ -6,7 +6,7 @@ import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.encoder.EncoderBase;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.varve.manifest.whole.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -19,7 +19,6 @@ final class EventLine extends EncoderBase<ILoggingEvent> {
     /// message while that broker is away.
     private static final String RATIS = "org.apache.ratis.";
 
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_.:/@+-]+");
     private static final byte[] NOTHING = {};
 
@@ -82,7 +81,7 @@ final class EventLine extends EncoderBase<ILoggingEvent> {
 
     private static String json(Object value) {
         try {
-            return JSON.writeValueAsString(value);
+            return Json.STRICT.writeValueAsString(value);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("no JSON for a text", e);
         }

@@ -2,8 +2,14 @@
 package io.varve.cli.recover;
 
 import io.varve.admin.CommandFailure;
+import io.varve.admin.rehearsal.Rehearsal;
+import io.varve.admin.rehearsal.RehearsalLevel;
+import io.varve.admin.rehearsal.RehearsalView;
+import io.varve.admin.rehearsal.ScratchBroker;
+import io.varve.admin.rehearsal.ScratchFolder;
 import io.varve.cli.server.ProductVersion;
 import io.varve.cli.shell.BucketAccess;
+import io.varve.cli.shell.ClusterAccess;
 import io.varve.cli.shell.ExitCode;
 import io.varve.cli.shell.OnSignal;
 import io.varve.cli.shell.Output;
@@ -17,6 +23,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -154,7 +161,9 @@ final class RecoverRehearse implements Callable<Integer> {
                         level, keep ? RehearsalLevel.ends : RehearsalLevel.samples),
                 copyJournals,
                 keep ? OptionalInt.of(kafkaPort) : OptionalInt.empty(),
-                ProductVersion.of(spec));
+                ProductVersion.of(spec),
+                InstantSource.system(),
+                ClusterAccess::of);
     }
 
     private ScratchFolder scratchFolder() throws CommandFailure {

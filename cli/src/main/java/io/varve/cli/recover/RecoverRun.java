@@ -5,6 +5,7 @@ import io.varve.admin.CommandFailure;
 import io.varve.admin.recovery.ClusterRestore;
 import io.varve.admin.recovery.RetentionView;
 import io.varve.admin.recovery.RunView;
+import io.varve.admin.rehearsal.RestoreTimes;
 import io.varve.broker.config.HostPort;
 import io.varve.broker.feature.undo.UndoRequest;
 import io.varve.cli.shell.BucketAccess;

@@ -2,6 +2,7 @@
 package io.varve.cli.recover;
 
 import io.varve.admin.CommandFailure;
+import io.varve.admin.rehearsal.KafkaClusterView;
 import io.varve.cli.shell.BucketAccess;
 import io.varve.cli.shell.ClusterAccess;
 import io.varve.cli.shell.ExitCode;
@@ -14,6 +15,7 @@ import io.varve.recovery.verify.RecoveryVerify;
 import io.varve.recovery.verify.Verification;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -86,7 +88,9 @@ final class RecoverVerify implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailure {
         try (ObjectStore store = bucket.open();
-                KafkaClusterView view = new KafkaClusterView(cluster)) {
+                KafkaClusterView view =
+                        new KafkaClusterView(
+                                cluster, cluster.clientProperties(), InstantSource.system())) {
             Verification result = RecoveryVerify.verify(store, view);
             result.notCompared().forEach(note -> output.say("not compared, because " + note));
             Verified verified = Verified.of(bucket.url(), cluster.bootstrap(), result);

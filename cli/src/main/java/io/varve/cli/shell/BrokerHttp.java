@@ -3,6 +3,7 @@ package io.varve.cli.shell;
 
 import io.varve.admin.BrokerApi;
 import io.varve.admin.CommandFailure;
+import io.varve.manifest.whole.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -204,7 +205,7 @@ public final class BrokerHttp implements BrokerApi {
             return new Answer(
                     url,
                     status,
-                    JSON.valueToTree(
+                    Json.LENIENT.valueToTree(
                             Map.of(
                                     "error",
                                     Map.of(
@@ -221,7 +222,9 @@ public final class BrokerHttp implements BrokerApi {
             return new Answer(
                     url,
                     status,
-                    in == null ? JSON.missingNode() : JSON.readTree(in.readAllBytes()));
+                    in == null
+                            ? Json.LENIENT.missingNode()
+                            : Json.LENIENT.readTree(in.readAllBytes()));
         }
     }
 }

@@ -34,12 +34,8 @@ class TidyTest {
     /// File name to its one job.
     private static final Map<String, String> LONG_WITH_ONE_JOB =
             Map.of(
-                    "Broker.java",
-                    "puts the parts of a running broker together, and takes them down",
                     "BrokerKeys.java",
                     "is the table of all keys of a broker",
-                    "ShardReader.java",
-                    "reads a shard's checkpoint and the journals that follow on it",
                     "ShardWriter.java",
                     "is the one thread that owns what a shard's leader assumes",
                     "ShardWriterTest.java",

@@ -2,7 +2,6 @@
 package io.varve.console.groups;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.varve.admin.BrokerApi;
 import io.varve.admin.CommandFailure;
 import io.varve.admin.groups.GroupSeeks;
 import io.varve.admin.groups.SeekPlan;
@@ -10,6 +9,7 @@ import io.varve.broker.http.HttpAnswer;
 import io.varve.console.site.Problem;
 import io.varve.console.site.Show;
 import io.varve.console.site.Visit;
+import io.varve.manifest.whole.Json;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -72,7 +72,7 @@ public record SeekPage(
     static HttpAnswer apply(Visit visit) throws CommandFailure, InterruptedException {
         SeekPlan plan;
         try {
-            plan = BrokerApi.JSON.readValue(visit.required("plan"), SeekPlan.class);
+            plan = Json.LENIENT.readValue(visit.required("plan"), SeekPlan.class);
         } catch (JsonProcessingException _) {
             plan = null;
         }
@@ -109,7 +109,7 @@ public record SeekPage(
     }
 
     public static String json(SeekPlan plan) {
-        return BrokerApi.JSON.valueToTree(plan).toString();
+        return Json.LENIENT.valueToTree(plan).toString();
     }
 
     /// All moves, or the longest ones.

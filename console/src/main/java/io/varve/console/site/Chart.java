@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.console.site;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.varve.manifest.whole.Json;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -10,7 +10,6 @@ import java.util.stream.Collectors;
 ///
 /// @param timesMs ascending
 public record Chart(String title, Unit unit, List<Long> timesMs, List<Series> series) {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /// How values are printed.
     public enum Unit {
@@ -26,7 +25,7 @@ public record Chart(String title, Unit unit, List<Long> timesMs, List<Series> se
 
     /// For `console.js`.
     public String json() {
-        return JSON.valueToTree(this).toString();
+        return Json.STRICT.valueToTree(this).toString();
     }
 
     /// The chart in words, for screen readers.

@@ -4,7 +4,6 @@ package io.varve.console.site;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import gg.jte.ContentType;
 import gg.jte.TemplateEngine;
 import gg.jte.output.StringOutput;
@@ -14,6 +13,7 @@ import io.varve.broker.http.Forms;
 import io.varve.broker.http.HttpAnswer;
 import io.varve.broker.http.HttpQuery;
 import io.varve.broker.http.HttpUser;
+import io.varve.manifest.whole.Json;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.util.Arrays;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class Visit implements AutoCloseable {
     private static final TemplateEngine TEMPLATES =
             TemplateEngine.createPrecompiled(ContentType.Html);
-    private static final ObjectMapper JSON = new ObjectMapper();
+
     private static final String HTML = "text/html; charset=utf-8";
     private static final String NOTICE = "varve-notice";
     private static final String NOTICE_COOKIE = "; Path=/; HttpOnly; SameSite=Strict; Max-Age=";
@@ -130,7 +130,7 @@ public final class Visit implements AutoCloseable {
     /// The JSON body. An unknown field is refused.
     public <T> T body(Class<T> type) throws CommandFailure {
         try {
-            T value = JSON.readValue(query.body(), type);
+            T value = Json.STRICT.readValue(query.body(), type);
             if (value == null) {
                 throw new CommandFailure("the body is null; /api/v1/openapi.json describes it");
             }

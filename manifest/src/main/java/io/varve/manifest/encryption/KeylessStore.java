@@ -1,22 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.manifest.encryption;
 
-import io.varve.objectstore.ByteRange;
-import io.varve.objectstore.DeleteResult;
 import io.varve.objectstore.ForwardingObjectStore;
-import io.varve.objectstore.ObjectBody;
-import io.varve.objectstore.ObjectInfo;
-import io.varve.objectstore.ObjectSlice;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
-import io.varve.objectstore.PutMode;
+import io.varve.objectstore.StoreOperation;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Collection;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 
 /// A plain bucket for a process that has no key for it. Refuses everything once it finds the bucket
 /// encrypted: nobody would read its plain objects, and it would take intact ones for lost.
@@ -60,28 +51,10 @@ final class KeylessStore extends ForwardingObjectStore {
     }
 
     @Override
-    public ObjectInfo put(String key, ObjectBody body, PutMode mode) throws ObjectStoreException {
-        return changeable().put(key, body, mode);
-    }
-
-    @Override
-    public Map<String, DeleteResult> delete(Collection<String> keys) throws ObjectStoreException {
-        return changeable().delete(keys);
-    }
-
-    @Override
-    public ObjectSlice get(String key, ByteRange range) throws ObjectStoreException {
-        return usable().get(key, range);
-    }
-
-    @Override
-    public Optional<ObjectInfo> head(String key) throws ObjectStoreException {
-        return usable().head(key);
-    }
-
-    @Override
-    public List<ObjectInfo> list(String prefix, String startAfter, int maxKeys)
-            throws ObjectStoreException {
-        return usable().list(prefix, startAfter, maxKeys);
+    protected <T> T send(StoreRequest<T> request) throws ObjectStoreException {
+        return request.to(
+                request.changes()
+                        ? changeable()
+                        : request.operation() == StoreOperation.SERVER_TIME ? bucket : usable());
     }
 }

@@ -224,11 +224,6 @@ public final class PackWriter implements AutoCloseable {
         }
     }
 
-    /// Bytes of all sections so far; the index comes on top.
-    public long sectionBytes() {
-        return sections.stream().mapToLong(SectionBuilder::bytes).sum();
-    }
-
     /// Seals the sections and writes index and trailer.
     ///
     /// @throws IllegalStateException called twice

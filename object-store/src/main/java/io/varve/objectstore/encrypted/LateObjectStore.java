@@ -1,19 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.objectstore.encrypted;
 
-import io.varve.objectstore.ByteRange;
-import io.varve.objectstore.DeleteResult;
 import io.varve.objectstore.ForwardingObjectStore;
-import io.varve.objectstore.ObjectBody;
-import io.varve.objectstore.ObjectInfo;
-import io.varve.objectstore.ObjectSlice;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
-import io.varve.objectstore.PutMode;
-import java.util.Collection;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
+import io.varve.objectstore.StoreOperation;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -57,28 +48,7 @@ public final class LateObjectStore extends ForwardingObjectStore {
     }
 
     @Override
-    public ObjectInfo put(String key, ObjectBody body, PutMode mode) throws ObjectStoreException {
-        return opened().put(key, body, mode);
-    }
-
-    @Override
-    public ObjectSlice get(String key, ByteRange range) throws ObjectStoreException {
-        return opened().get(key, range);
-    }
-
-    @Override
-    public Optional<ObjectInfo> head(String key) throws ObjectStoreException {
-        return opened().head(key);
-    }
-
-    @Override
-    public List<ObjectInfo> list(String prefix, String startAfter, int maxKeys)
-            throws ObjectStoreException {
-        return opened().list(prefix, startAfter, maxKeys);
-    }
-
-    @Override
-    public Map<String, DeleteResult> delete(Collection<String> keys) throws ObjectStoreException {
-        return opened().delete(keys);
+    protected <T> T send(StoreRequest<T> request) throws ObjectStoreException {
+        return request.to(request.operation() == StoreOperation.SERVER_TIME ? bucket : opened());
     }
 }

@@ -12,11 +12,9 @@ import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.PutMode;
 import io.varve.objectstore.RequestMeter;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.ToLongFunction;
 
@@ -98,17 +96,6 @@ public final class GovernedBucket implements AutoCloseable {
         }
 
         @Override
-        public Optional<ObjectInfo> head(String key) throws ObjectStoreException {
-            return call(() -> store.head(key));
-        }
-
-        @Override
-        public List<ObjectInfo> list(String prefix, String startAfter, int maxKeys)
-                throws ObjectStoreException {
-            return call(() -> store.list(prefix, startAfter, maxKeys));
-        }
-
-        @Override
         public Map<String, DeleteResult> delete(Collection<String> keys)
                 throws ObjectStoreException {
             Map<String, DeleteResult> results = call(() -> store.delete(keys));
@@ -118,14 +105,14 @@ public final class GovernedBucket implements AutoCloseable {
             return results;
         }
 
+        @Override
+        protected <T> T send(StoreRequest<T> request) throws ObjectStoreException {
+            return call(() -> request.to(store));
+        }
+
         private static boolean wantedLater(DeleteResult result) {
             return result instanceof DeleteResult.Failed(ObjectStoreException error)
                     && error instanceof ObjectStoreException.Transient;
-        }
-
-        @Override
-        public Instant serverTime() throws ObjectStoreException {
-            return call(store::serverTime);
         }
 
         @Override
@@ -138,11 +125,11 @@ public final class GovernedBucket implements AutoCloseable {
             closing.run();
         }
 
-        private <A> A call(Call<A> call) throws ObjectStoreException {
+        private <A> A call(Sending<A> call) throws ObjectStoreException {
             return call(0, call, answer -> 0, bytes -> {});
         }
 
-        private <A> A call(long asked, Call<A> call, ToLongFunction<A> bytes, LongConsumer moved)
+        private <A> A call(long asked, Sending<A> call, ToLongFunction<A> bytes, LongConsumer moved)
                 throws ObjectStoreException {
             StoreGovernor.Permit permit = governor.acquire(priority, asked);
             long spent = asked;
@@ -158,7 +145,7 @@ public final class GovernedBucket implements AutoCloseable {
     }
 
     @FunctionalInterface
-    private interface Call<A> {
+    private interface Sending<A> {
         A send() throws ObjectStoreException;
     }
 }

@@ -4,9 +4,12 @@ package io.varve.recovery.audit;
 import io.varve.manifest.generation.ClusterFiles;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.key.ObjectName;
+import io.varve.objectstore.CountingObjectStore;
+import io.varve.objectstore.LimitedObjectStore;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.ParallelReads;
+import io.varve.objectstore.UnwritableObjectStore;
 import io.varve.recovery.Finding;
 import io.varve.recovery.Finding.Kind;
 import io.varve.recovery.RecoveryException;
@@ -35,10 +38,10 @@ public final class Audit {
     /// A restore that ends meanwhile makes the audit start over.
     private static final int TRIES_MAX = 3;
 
-    private final ReadOnlyObjectStore store;
+    private final CountingObjectStore store;
     private final AuditOptions options;
 
-    private Audit(ReadOnlyObjectStore store, AuditOptions options) {
+    private Audit(CountingObjectStore store, AuditOptions options) {
         this.store = store;
         this.options = options;
     }
@@ -47,7 +50,12 @@ public final class Audit {
     /// @throws ObjectStoreException the store failed: nothing can be said
     public static AuditReport run(ObjectStore store, AuditOptions options)
             throws ObjectStoreException, RecoveryException {
-        return new Audit(new ReadOnlyObjectStore(store, REQUESTS_AT_ONCE), options).run();
+        return new Audit(
+                        new CountingObjectStore(
+                                new UnwritableObjectStore(
+                                        new LimitedObjectStore(store, REQUESTS_AT_ONCE), null)),
+                        options)
+                .run();
     }
 
     private AuditReport run() throws ObjectStoreException, RecoveryException {

@@ -5,6 +5,7 @@ import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.key.ObjectName;
 import io.varve.manifest.partition.SegmentEntry;
 import io.varve.objectstore.ObjectInfo;
+import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.recovery.Finding.Kind;
 import io.varve.recovery.Finding.Severity;
@@ -33,7 +34,7 @@ final class AuditPass {
     /// Packs that are read whole at once.
     private static final int WHOLE_AT_ONCE = 4;
 
-    private final ReadOnlyObjectStore store;
+    private final ObjectStore store;
     private final AuditOptions options;
     private final StoredSizes sizes;
     private final long nowMs;
@@ -46,10 +47,7 @@ final class AuditPass {
     private long bytes;
 
     private AuditPass(
-            ReadOnlyObjectStore store,
-            AuditOptions options,
-            long nowMs,
-            @Nullable Set<String> again) {
+            ObjectStore store, AuditOptions options, long nowMs, @Nullable Set<String> again) {
         this.store = store;
         this.options = options;
         this.sizes = new StoredSizes(store);
@@ -58,8 +56,7 @@ final class AuditPass {
         this.freeMiB = new Semaphore(options.packsMiB());
     }
 
-    static AuditPass first(ReadOnlyObjectStore store, AuditOptions options)
-            throws ObjectStoreException {
+    static AuditPass first(ObjectStore store, AuditOptions options) throws ObjectStoreException {
         return new AuditPass(store, options, store.serverTime().toEpochMilli(), null);
     }
 
@@ -68,7 +65,7 @@ final class AuditPass {
         return new AuditPass(store, options, store.serverTime().toEpochMilli(), Set.copyOf(keys));
     }
 
-    ReadOnlyObjectStore store() {
+    ObjectStore store() {
         return store;
     }
 

@@ -2,10 +2,10 @@
 package io.varve.recovery.audit;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.key.ObjectName;
+import io.varve.manifest.whole.Json;
 import io.varve.manifest.whole.WholeObjects;
 import io.varve.objectstore.ObjectBody;
 import io.varve.objectstore.ObjectInfo;
@@ -36,8 +36,6 @@ public final class KeptAudits {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmssSSS'Z'", Locale.ROOT)
                     .withZone(ZoneOffset.UTC);
-    private static final ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     private KeptAudits() {}
 
@@ -45,7 +43,7 @@ public final class KeptAudits {
         store.put(
                 new ObjectName.AuditFile(TIME.format(Instant.parse(audit.finishedAt())), FILE)
                         .key(),
-                ObjectBody.of(JSON.writeValueAsBytes(audit.limitedTo(FINDINGS_MAX))),
+                ObjectBody.of(Json.LENIENT.writeValueAsBytes(audit.limitedTo(FINDINGS_MAX))),
                 PutMode.OVERWRITE);
         List<String> older =
                 newestFirst(store).stream()
@@ -74,7 +72,8 @@ public final class KeptAudits {
     private static Optional<AuditView> parse(byte[] json) {
         try {
             AuditView audit =
-                    JSON.readerFor(AuditView.class)
+                    Json.LENIENT
+                            .readerFor(AuditView.class)
                             .with(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
                             .readValue(json);
             // Both throw for a report that lacks a part.

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.recovery.audit;
 
+import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.ShardId;
 import io.varve.manifest.checkpoint.CheckpointStore;
 import io.varve.manifest.checkpoint.DoomedObject;
 import io.varve.manifest.checkpoint.JournalRef;
 import io.varve.manifest.checkpoint.ShardCheckpoint;
+import io.varve.manifest.history.JournalCursor;
 import io.varve.manifest.history.StrayJournals;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.key.ObjectName;
@@ -21,9 +23,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Looks at one shard of the current generation: its checkpoints, the journals that the newest one
@@ -344,22 +348,41 @@ final class LiveShardAudit {
                         .filter(object ->
                                 !named.contains(object.key())
                                         && !doomed.containsKey(object.key())
-                                        && firstIndexOf(object) >= from)
+                                        && JournalCursor.firstIndexOf(object) >= from)
                         .toList();
         if (!pass.opensPacks()) {
             if (!following.isEmpty()) {
-                fold.follows(firstIndexOf(following.getFirst()));
+                fold.follows(JournalCursor.firstIndexOf(following.getFirst()));
             }
             return;
         }
         StrayJournals strays = new StrayJournals(following);
-        for (int at = 0; at < following.size(); at += WINDOW) {
-            List<ObjectInfo> window =
-                    following.subList(at, Math.min(following.size(), at + WINDOW));
-            List<Reading<PackIndex>> readings = ParallelReads.map(window, this::following);
-            for (int i = 0; i < window.size(); i++) {
-                fold.next(window.get(i), firstIndexOf(window.get(i)), readings.get(i), strays);
-            }
+        // Each is judged while it is read, side by side with the others.
+        Map<String, Reading<PackIndex>> bad = new ConcurrentHashMap<>();
+        var cursor =
+                new JournalCursor(
+                        listing.shard(),
+                        null,
+                        following,
+                        ParallelReads.AT_ONCE_MAX,
+                        object -> {
+                            Reading<PackIndex> reading = following(object);
+                            if (reading instanceof Reading.Whole<PackIndex>(PackIndex index)) {
+                                return new JournalCursor.Contents(index);
+                            }
+                            bad.put(object.key(), reading);
+                            throw new CorruptObjectException(
+                                    "journal cannot be used: key=" + object.key());
+                        });
+        for (var step = cursor.next(); step != null; step = cursor.next()) {
+            ObjectInfo object = step.object();
+            fold.next(
+                    object,
+                    JournalCursor.firstIndexOf(object),
+                    step instanceof JournalCursor.Readable read
+                            ? new Reading.Whole<>(read.contents().index())
+                            : Objects.requireNonNull(bad.remove(object.key())),
+                    strays);
         }
     }
 
@@ -367,18 +390,12 @@ final class LiveShardAudit {
         Reading<PackIndex> reading = packs.open(object.key(), object.bytes(), OptionalLong.empty());
         if (reading instanceof Reading.Whole<PackIndex>(PackIndex index)) {
             if (!isOfItsShard(object.key(), index.facts())
-                    || index.facts().firstIndex() != firstIndexOf(object)) {
+                    || index.facts().firstIndex() != JournalCursor.firstIndexOf(object)) {
                 return new Reading.Bad<>(Kind.WRONG_IDENTITY, another(object.key(), index.facts()));
             }
             readWhole(object.key(), index);
         }
         return reading;
-    }
-
-    private static long firstIndexOf(ObjectInfo object) {
-        return BucketKeys.parse(object.key()) instanceof ObjectName.Journal name
-                ? name.firstIndex()
-                : -1;
     }
 
     private void overdue() {
@@ -410,7 +427,7 @@ final class LiveShardAudit {
         int checkpoints = listing.checkpoints().size();
         unnamed.addAll(listing.checkpoints().subList(0, Math.max(0, checkpoints - 2)));
         listing.journals().stream()
-                .filter(object -> firstIndexOf(object) < checkpoint.endIndex())
+                .filter(object -> JournalCursor.firstIndexOf(object) < checkpoint.endIndex())
                 .forEach(unnamed::add);
         for (ObjectInfo object : unnamed) {
             String key = object.key();

@@ -7,6 +7,7 @@ import io.varve.manifest.ShardId;
 import io.varve.manifest.checkpoint.CheckpointStore;
 import io.varve.manifest.checkpoint.ShardCheckpoint;
 import io.varve.manifest.history.Break;
+import io.varve.manifest.history.JournalCursor;
 import io.varve.manifest.history.ShardWalk;
 import io.varve.manifest.hold.RestorePoint;
 import io.varve.manifest.key.BucketKeys;
@@ -16,17 +17,16 @@ import io.varve.manifest.pack.PackIndex;
 import io.varve.manifest.pack.PackReader;
 import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.state.PartitionLedger;
-import io.varve.manifest.whole.WholeObjects;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.ParallelReads;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.apache.kafka.image.MetadataImage;
 
@@ -58,16 +58,25 @@ record ShardAtTick(
         if (!shard.isMetadata()) {
             ParallelReads.map(journals, key -> directIn(store, key)).forEach(direct::addAll);
         }
-        for (List<String> some :
-                journalsIn(store, shard, checkpointIndex, endIndex).stream()
-                        .gather(Gatherers.windowFixed(ParallelReads.AT_ONCE_MAX))
-                        .toList()) {
-            List<PackIndex> indexes = ParallelReads.map(some, key -> PackReader.open(store, key));
-            for (int i = 0; i < some.size(); i++) {
-                take(store, some.get(i), indexes.get(i), walk, metadata);
-                direct.addAll(directIn(indexes.get(i)));
+        var cursor =
+                JournalCursor.over(
+                        store, shard, null, checkpointIndex, endIndex, ParallelReads.AT_ONCE_MAX);
+        for (var read = cursor.nextWhole(); read != null; read = cursor.nextWhole()) {
+            PackIndex index = read.contents().index();
+            Optional<Break> wrong = walk.breakBefore(index);
+            if (wrong.isPresent()) {
+                throw new CorruptObjectException(
+                        "journal does not follow: key="
+                                + read.object().key()
+                                + ", "
+                                + wrong.get().text());
             }
-            journals.addAll(some);
+            walk.take(index, index.facts().createdAtMs());
+            for (ByteBuffer batches : read.contents().metadata().values()) {
+                var _ = metadata.replay(batches);
+            }
+            direct.addAll(directIn(index));
+            journals.add(read.object().key());
         }
         if (walk.endIndex() != endIndex) {
             throw new CorruptObjectException(
@@ -119,35 +128,5 @@ record ShardAtTick(
                 row.endIndex(),
                 row.checkpointIndex(),
                 Stream.concat(row.journals().stream(), needed).toList());
-    }
-
-    private static void take(
-            ObjectStore store, String key, PackIndex index, ShardWalk walk, MetadataFold metadata)
-            throws ObjectStoreException {
-        Optional<Break> wrong = walk.breakBefore(index);
-        if (wrong.isPresent()) {
-            throw new CorruptObjectException(
-                    "journal does not follow: key=" + key + ", " + wrong.get().text());
-        }
-        walk.take(index, index.facts().createdAtMs());
-        for (PackSection section : index.sections()) {
-            if (index.facts().shard().isMetadata() && section.hasRecords()) {
-                var _ = metadata.replay(PackReader.readSection(store, key, section));
-            }
-        }
-    }
-
-    /// Keys of the journals that begin in `[fromIndex, endIndex)`, in order.
-    static List<String> journalsIn(ObjectStore store, ShardId shard, long fromIndex, long endIndex)
-            throws ObjectStoreException {
-        List<String> keys = new ArrayList<>();
-        WholeObjects.walk(
-                store,
-                BucketKeys.journalPrefix(shard),
-                fromIndex == 0 ? "" : BucketKeys.journal(shard, fromIndex - 1),
-                object ->
-                        !(BucketKeys.parse(object.key()) instanceof ObjectName.Journal name)
-                                || (name.firstIndex() < endIndex && keys.add(object.key())));
-        return keys;
     }
 }

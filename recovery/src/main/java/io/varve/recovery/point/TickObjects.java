@@ -7,6 +7,7 @@ import io.varve.manifest.ShardId;
 import io.varve.manifest.batch.BatchHeader;
 import io.varve.manifest.batch.Batches;
 import io.varve.manifest.checkpoint.CheckpointStore;
+import io.varve.manifest.history.JournalCursor;
 import io.varve.manifest.hold.NamedManifest;
 import io.varve.manifest.hold.RestorePoint;
 import io.varve.manifest.key.BucketKeys;
@@ -22,6 +23,7 @@ import io.varve.manifest.partition.PartitionManifest;
 import io.varve.manifest.state.PartitionLedger;
 import io.varve.manifest.state.PartitionState.ManifestRef;
 import io.varve.manifest.whole.WholeObjects;
+import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.ParallelReads;
@@ -132,7 +134,9 @@ final class TickObjects {
         List<Long> checkpoints = CheckpointStore.indexes(store, metadataShard);
         long from = checkpoints.size() < 2 ? 0 : checkpoints.get(checkpoints.size() - 2);
         for (String key :
-                ShardAtTick.journalsIn(store, metadataShard, from, Long.MAX_VALUE).reversed()) {
+                JournalCursor.list(store, metadataShard, from, Long.MAX_VALUE).reversed().stream()
+                        .map(ObjectInfo::key)
+                        .toList()) {
             PackIndex index = PackReader.open(store, key);
             for (PackSection section : index.sections()) {
                 if (section.hasRecords() && hasTick(PackReader.readSection(store, key, section))) {

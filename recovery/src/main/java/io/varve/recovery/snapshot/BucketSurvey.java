@@ -4,9 +4,9 @@ package io.varve.recovery.snapshot;
 import io.varve.manifest.ShardId;
 import io.varve.manifest.generation.Cut;
 import io.varve.manifest.generation.GenerationClaim;
+import io.varve.manifest.history.JournalCursor;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.key.ObjectName;
-import io.varve.manifest.whole.WholeObjects;
 import io.varve.objectstore.BackgroundRead;
 import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
@@ -68,10 +68,12 @@ public record BucketSurvey(Lineage lineage, List<ShardSurvey> shards, List<Findi
         List<ObjectInfo> journalsFrom(ObjectStore store, long index) throws ObjectStoreException {
             List<ObjectInfo> found = new ArrayList<>();
             if (index < completeFrom) {
-                found.addAll(journalsOf(store, shard, index, completeFrom));
+                found.addAll(JournalCursor.list(store, shard, index, completeFrom));
             }
             long from = Math.max(index, completeFrom);
-            journals.stream().filter(object -> firstIndexOf(object) >= from).forEach(found::add);
+            journals.stream()
+                    .filter(object -> JournalCursor.firstIndexOf(object) >= from)
+                    .forEach(found::add);
             return found;
         }
 
@@ -188,30 +190,6 @@ public record BucketSurvey(Lineage lineage, List<ShardSurvey> shards, List<Findi
         return new BucketSurvey(lineage, newest(lineage, objects), findings);
     }
 
-    /// A shard's journals that begin within `[fromIndex, untilIndex)`, without listing the others.
-    static List<ObjectInfo> journalsOf(
-            ObjectStore store, ShardId shard, long fromIndex, long untilIndex)
-            throws ObjectStoreException {
-        List<ObjectInfo> journals = new ArrayList<>();
-        WholeObjects.walk(
-                store,
-                BucketKeys.journalPrefix(shard),
-                fromIndex == 0 ? "" : BucketKeys.journal(shard, fromIndex - 1),
-                object -> {
-                    if (!(BucketKeys.parse(object.key()) instanceof ObjectName.Journal name)) {
-                        return true;
-                    }
-                    return name.firstIndex() < untilIndex && journals.add(object);
-                });
-        return journals;
-    }
-
-    private static long firstIndexOf(ObjectInfo journal) {
-        return BucketKeys.parse(journal.key()) instanceof ObjectName.Journal name
-                ? name.firstIndex()
-                : -1;
-    }
-
     private static Objects of(Map<ShardId, Objects> objects, ShardId shard) {
         return objects.computeIfAbsent(shard, id -> new Objects());
     }
@@ -261,7 +239,7 @@ public record BucketSurvey(Lineage lineage, List<ShardSurvey> shards, List<Findi
         List<ObjectInfo> journalsWith(long completeFrom) {
             return journals.stream()
                     .filter(object ->
-                            firstIndexOf(object) >= completeFrom
+                            JournalCursor.firstIndexOf(object) >= completeFrom
                                     || object.equals(journals.getFirst()))
                     .toList();
         }

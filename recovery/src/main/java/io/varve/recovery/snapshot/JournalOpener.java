@@ -3,6 +3,7 @@ package io.varve.recovery.snapshot;
 
 import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.checkpoint.JournalRef;
+import io.varve.manifest.history.JournalCursor.Contents;
 import io.varve.manifest.pack.PackSection;
 import io.varve.manifest.pack.PackTails;
 import io.varve.manifest.pack.SlimSections;
@@ -45,58 +46,51 @@ final class JournalOpener {
         return thinned == null ? left : thinned.with(left, fromIndex, untilIndex);
     }
 
-    /// A journal that a checkpoint names. A replaced leader may have put another one of the same
-    /// size under its key, after it was thinned.
-    JournalTail open(JournalRef ref, @Nullable SlimSections sections) throws ObjectStoreException {
-        JournalTail found = open(ref.key(), ref.bytes(), sections, false);
-        return found instanceof JournalTail.Read read
-                        && read.index().facts().endIndex() != ref.endIndex()
+    /// Reads a journal that a checkpoint names. A replaced leader may have put another one of the
+    /// same size under its key, after it was thinned.
+    Contents open(JournalRef ref, @Nullable SlimSections sections) throws ObjectStoreException {
+        Contents found = open(ref.key(), ref.bytes(), sections, false);
+        return found.index().facts().endIndex() != ref.endIndex()
                 ? kept(ref.key(), ref.bytes(), sections).orElse(found)
                 : found;
     }
 
     /// @param sections null for whole ones
     /// @param withMetadata whether to read the records too
-    JournalTail open(
+    Contents open(
             String key, long objectBytes, @Nullable SlimSections sections, boolean withMetadata)
             throws ObjectStoreException {
-        try {
-            Optional<JournalTail> kept =
-                    thinned == null || isListed(key, objectBytes)
-                            ? Optional.empty()
-                            : kept(key, objectBytes, sections);
-            return kept.isPresent() ? kept.get() : read(key, objectBytes, sections, withMetadata);
-        } catch (CorruptObjectException e) {
-            return new JournalTail.Damaged(String.valueOf(e.getMessage()));
-        }
+        Optional<Contents> kept =
+                thinned == null || isListed(key, objectBytes)
+                        ? Optional.empty()
+                        : kept(key, objectBytes, sections);
+        return kept.isPresent() ? kept.get() : read(key, objectBytes, sections, withMetadata);
     }
 
-    private JournalTail read(
+    private Contents read(
             String key, long objectBytes, @Nullable SlimSections sections, boolean withMetadata)
             throws ObjectStoreException {
         try {
             PackTails.Tail tail = tails.open(key, sections);
             long bytes = tail.internal().values().stream().mapToLong(ByteBuffer::remaining).sum();
-            return new JournalTail.Read(
+            return new Contents(
                     tail.index(),
                     fetchedBytes.addAndGet(bytes) <= FETCHED_BYTES_MAX ? tail.internal() : Map.of(),
                     withMetadata ? batches(key, tail) : Map.of(),
                     false);
-        } catch (ObjectStoreException.NotFound _) {
+        } catch (ObjectStoreException.NotFound e) {
             // It may have been thinned since the listing.
-            return kept(key, objectBytes, sections).orElseGet(JournalTail.Missing::new);
+            return kept(key, objectBytes, sections).orElseThrow(() -> e);
         }
     }
 
-    private Optional<JournalTail> kept(
-            String key, long objectBytes, @Nullable SlimSections sections)
+    private Optional<Contents> kept(String key, long objectBytes, @Nullable SlimSections sections)
             throws ObjectStoreException {
         return thinned == null
                 ? Optional.empty()
                 : thinned.indexOf(key, objectBytes)
                         .map(index ->
-                                new JournalTail.Read(
-                                        index.open(key, sections), Map.of(), Map.of(), true));
+                                new Contents(index.open(key, sections), Map.of(), Map.of(), true));
     }
 
     private boolean isListed(String key, long objectBytes) {

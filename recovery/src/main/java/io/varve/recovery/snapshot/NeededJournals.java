@@ -4,6 +4,7 @@ package io.varve.recovery.snapshot;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.ShardId;
 import io.varve.manifest.checkpoint.JournalRef;
+import io.varve.manifest.history.JournalCursor;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.pack.PackSection;
 import io.varve.objectstore.ObjectStore;
@@ -94,8 +95,7 @@ public record NeededJournals(List<JournalRef> refs, Map<String, List<JournalPart
                         && copied.get(key).stream()
                                 .allMatch(part -> part.thinned() != null || part.isDirect()));
         if (!wanted.isEmpty()) {
-            BucketSurvey.journalsOf(
-                            store, shard, own.getFirst().firstIndex(), own.getLast().endIndex())
+            JournalCursor.list(store, shard, own.getFirst().firstIndex(), own.getLast().endIndex())
                     .forEach(object -> wanted.remove(object.key()));
         }
         return wanted.isEmpty();

@@ -4,6 +4,7 @@ package io.varve.recovery.snapshot;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.ShardId;
 import io.varve.manifest.generation.Cut;
+import io.varve.manifest.history.JournalCursor;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.key.ObjectName;
 import io.varve.manifest.metadata.MetadataFold;
@@ -147,7 +148,7 @@ final class PastHistory {
         return new ShardSurvey(
                 shard,
                 checkpoints,
-                BucketSurvey.journalsOf(store, shard, from, place.metadataEnd()),
+                JournalCursor.list(store, shard, from, place.metadataEnd()),
                 List.of());
     }
 
@@ -168,7 +169,7 @@ final class PastHistory {
                         new ShardSurvey(
                                 shard,
                                 checkpoints(shard, end),
-                                BucketSurvey.journalsOf(store, shard, 0, end),
+                                JournalCursor.list(store, shard, 0, end),
                                 List.of()),
                         end));
     }

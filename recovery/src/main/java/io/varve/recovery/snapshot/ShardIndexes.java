@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.recovery.snapshot;
 
-import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.ShardId;
+import io.varve.manifest.history.JournalCursor;
 import io.varve.manifest.pack.PackIndex;
 import io.varve.manifest.pack.PackReader;
 import io.varve.manifest.pack.PackedIndex;
@@ -13,7 +13,6 @@ import io.varve.objectstore.ParallelReads;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Gatherers;
 
 /// The indexes of a shard's journals in order, also of thinned ones. Owner: the caller's thread.
 public final class ShardIndexes {
@@ -35,36 +34,33 @@ public final class ShardIndexes {
         ThinnedJournals thinned = new ThinnedJournals(store, shard, List.of());
         List<ObjectInfo> journals =
                 thinned.with(
-                        BucketSurvey.journalsOf(store, shard, fromIndex, untilIndex),
+                        JournalCursor.list(store, shard, fromIndex, untilIndex),
                         fromIndex,
                         untilIndex);
         long next = fromIndex;
-        for (List<ObjectInfo> some :
-                journals.stream()
-                        .gather(Gatherers.windowFixed(ParallelReads.AT_ONCE_MAX))
-                        .toList()) {
-            for (Optional<PackIndex> index :
-                    ParallelReads.map(some, journal -> read(thinned, journal))) {
-                if (index.isEmpty() || index.get().facts().firstIndex() != next) {
-                    return false;
-                }
-                sink.accept(index.get());
-                next = index.get().facts().endIndex();
+        var cursor =
+                new JournalCursor(
+                        shard,
+                        null,
+                        journals,
+                        ParallelReads.AT_ONCE_MAX,
+                        journal -> read(thinned, journal));
+        for (var step = cursor.next(); step != null; step = cursor.next()) {
+            if (!(step instanceof JournalCursor.Whole read) || read.facts().firstIndex() != next) {
+                return false;
             }
+            sink.accept(read.contents().index());
+            next = read.facts().endIndex();
         }
         return next == untilIndex || untilIndex == Long.MAX_VALUE;
     }
 
-    private Optional<PackIndex> read(ThinnedJournals thinned, ObjectInfo journal)
+    private JournalCursor.Contents read(ThinnedJournals thinned, ObjectInfo journal)
             throws ObjectStoreException {
-        try {
-            Optional<PackedIndex> kept = thinned.indexOf(journal.key(), journal.bytes());
-            return Optional.of(
-                    kept.isPresent()
-                            ? kept.get().open(journal.key(), null)
-                            : PackReader.open(store, journal.key()));
-        } catch (ObjectStoreException.NotFound | CorruptObjectException _) {
-            return Optional.empty();
-        }
+        Optional<PackedIndex> kept = thinned.indexOf(journal.key(), journal.bytes());
+        return new JournalCursor.Contents(
+                kept.isPresent()
+                        ? kept.get().open(journal.key(), null)
+                        : PackReader.open(store, journal.key()));
     }
 }

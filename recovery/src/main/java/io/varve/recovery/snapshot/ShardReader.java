@@ -10,6 +10,8 @@ import io.varve.manifest.checkpoint.JournalRef;
 import io.varve.manifest.checkpoint.ShardCheckpoint;
 import io.varve.manifest.generation.ClusterFiles;
 import io.varve.manifest.history.Break;
+import io.varve.manifest.history.JournalCursor;
+import io.varve.manifest.history.JournalCursor.Contents;
 import io.varve.manifest.history.ShardWalk;
 import io.varve.manifest.history.StrayJournals;
 import io.varve.manifest.key.BucketKeys;
@@ -35,9 +37,11 @@ import io.varve.recovery.snapshot.BucketSurvey.ShardSurvey;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -55,8 +59,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// One instance per shard. Owner: the caller's thread.
 final class ShardReader {
-    /// Whole indexes in memory.
-    private static final int JOURNALS_AT_ONCE = 128;
 
     /// An outline keeps little, so the indexes that it reads at once decide its memory.
     private static final int OUTLINE_JOURNALS_AT_ONCE = 16;
@@ -310,23 +312,41 @@ final class ShardReader {
     /// they hold. One that is gone matters only when its records are missing somewhere: coverage is
     /// checked per partition.
     private void readNamedJournals(List<JournalRef> named) throws ObjectStoreException {
-        List<JournalTail> found = tailsOf(named, ref -> kept(opener.open(ref, slim)));
+        Map<String, JournalRef> byKey = new HashMap<>();
+        named.forEach(ref -> byKey.put(ref.key(), ref));
+        JournalCursor cursor =
+                cursor(
+                        named.stream()
+                                .map(ref -> new ObjectInfo(ref.key(), ref.bytes(), Instant.EPOCH))
+                                .toList(),
+                        object -> {
+                            Contents whole =
+                                    opener.open(
+                                            Objects.requireNonNull(byKey.get(object.key())), slim);
+                            return new Contents(
+                                    detail.kept(whole.index()),
+                                    whole.fetched(),
+                                    Map.of(),
+                                    whole.thinned());
+                        });
         List<String> missing = new ArrayList<>();
-        for (int i = 0; i < named.size(); i++) {
-            JournalRef ref = named.get(i);
-            if (found.get(i)
-                    instanceof
-                    JournalTail.Read(PackIndex index, var fetched, var _, boolean isThinned)) {
-                if (isWhatItsRefSays(ref, index)) {
+        for (JournalRef ref : named) {
+            switch (Objects.requireNonNull(cursor.next())) {
+                case JournalCursor.Missing _ -> missing.add(ref.key());
+                case JournalCursor.Damaged journal ->
+                        findings.add(damaged(journal, Severity.WARNING));
+                case JournalCursor.Readable read
+                        when isWhatItsRefSays(ref, read.contents().index()) -> {
                     refs.add(ref);
-                    journals.add(new Journal(ref, index, fetched, isThinned));
-                } else {
-                    findings.add(wrongIdentity(ref.key(), index.facts(), Severity.WARNING));
+                    journals.add(
+                            new Journal(
+                                    ref,
+                                    read.contents().index(),
+                                    read.contents().fetched(),
+                                    read.contents().thinned()));
                 }
-            } else if (found.get(i) instanceof JournalTail.Missing) {
-                missing.add(ref.key());
-            } else {
-                findings.add(JournalTail.unreadable(found.get(i), ref.key(), Severity.WARNING));
+                case JournalCursor.Readable other ->
+                        findings.add(wrongIdentity(ref.key(), other.facts(), Severity.WARNING));
             }
         }
         if (!missing.isEmpty()) {
@@ -340,30 +360,21 @@ final class ShardReader {
         }
     }
 
-    private JournalTail kept(JournalTail tail) {
-        return tail instanceof JournalTail.Read read
-                ? new JournalTail.Read(
-                        detail.kept(read.index()), read.fetched(), read.batches(), read.thinned())
-                : tail;
+    private JournalCursor cursor(List<ObjectInfo> objects, JournalCursor.Opener by) {
+        int atOnce =
+                detail == Detail.OUTLINE && metadata == null
+                        ? OUTLINE_JOURNALS_AT_ONCE
+                        : ParallelReads.ALL_CONNECTIONS;
+        return new JournalCursor(survey.shard(), clusterId, objects, atOnce, by);
     }
 
-    private int atOnce(int otherwise) {
-        return detail == Detail.OUTLINE && metadata == null ? OUTLINE_JOURNALS_AT_ONCE : otherwise;
-    }
-
-    /// The first alone: it shows how much of each tail to fetch, which spares the others a request.
-    private <A> List<JournalTail> tailsOf(List<A> journals, ParallelReads.Read<A, JournalTail> read)
-            throws ObjectStoreException {
-        List<JournalTail> found = new ArrayList<>();
-        if (!journals.isEmpty()) {
-            found.add(read.of(journals.getFirst()));
-            found.addAll(
-                    ParallelReads.map(
-                            atOnce(ParallelReads.ALL_CONNECTIONS),
-                            journals.subList(1, journals.size()),
-                            read));
-        }
-        return found;
+    private static Finding damaged(JournalCursor.Damaged journal, Severity severity) {
+        String key = journal.object().key();
+        return Finding.of(
+                Kind.CRC_MISMATCH,
+                severity,
+                key,
+                "journal cannot be read: key=" + key + ", " + journal.error().getMessage());
     }
 
     /// Of this cluster, the shard of its key (perhaps of an older generation), and as long as when
@@ -404,42 +415,38 @@ final class ShardReader {
         following = opener.withThinned(following, walk.endIndex(), tickEnd.orElse(Long.MAX_VALUE));
         closeIndex = walk.endIndex();
         StrayJournals strays = new StrayJournals(following);
-        int atOnce = atOnce(JOURNALS_AT_ONCE);
-        for (int from = 0; from < following.size(); from += atOnce) {
-            List<ObjectInfo> some =
-                    following.subList(from, Math.min(following.size(), from + atOnce));
-            List<JournalTail> found =
-                    tailsOf(
-                            some,
-                            object ->
-                                    opener.open(
-                                            object.key(), object.bytes(), null, metadata != null));
-            for (int i = 0; i < some.size(); i++) {
-                next(some.get(i), found.get(i), strays);
+        JournalCursor cursor =
+                cursor(
+                        following,
+                        object ->
+                                opener.open(object.key(), object.bytes(), null, metadata != null));
+        for (var step = cursor.next(); step != null; step = cursor.next()) {
+            ObjectInfo object = step.object();
+            switch (step) {
+                case JournalCursor.Whole whole -> next(whole, strays);
+                case JournalCursor.Foreign other ->
+                        passOver(
+                                object,
+                                wrongIdentity(object.key(), other.facts(), Severity.CORRUPT));
+                case JournalCursor.Damaged journal ->
+                        passOver(object, damaged(journal, Severity.CORRUPT));
+                case JournalCursor.Missing _ ->
+                        passOver(
+                                object,
+                                Finding.of(
+                                        Kind.MISSING_OBJECT,
+                                        Severity.CORRUPT,
+                                        object.key(),
+                                        "journal that a checkpoint names is missing, records that only it held are listed: key="
+                                                + object.key()));
             }
         }
     }
 
-    private static long firstIndexOf(ObjectInfo object) {
-        return BucketKeys.parse(object.key()) instanceof ObjectName.Journal name
-                ? name.firstIndex()
-                : -1;
-    }
-
-    private void next(ObjectInfo object, JournalTail tail, StrayJournals strays)
-            throws ObjectStoreException {
-        if (!(tail instanceof JournalTail.Read read)) {
-            findings.add(JournalTail.unreadable(tail, object.key(), Severity.CORRUPT));
-            passOver(object);
-            return;
-        }
-        PackIndex index = read.index();
-        PackFacts facts = index.facts();
-        if (!isWhatItsKeySays(object, facts)) {
-            findings.add(wrongIdentity(object.key(), facts, Severity.CORRUPT));
-            passOver(object);
-            return;
-        }
+    private void next(JournalCursor.Whole read, StrayJournals strays) throws ObjectStoreException {
+        ObjectInfo object = read.object();
+        PackIndex index = read.contents().index();
+        PackFacts facts = read.facts();
         if (closed) {
             findings.add(
                     Finding.of(
@@ -476,13 +483,14 @@ final class ShardReader {
         }
         seen(index);
         if (!broken) {
-            fold(object, read);
+            fold(object, read.ref(), read.contents());
         }
     }
 
     /// A journal that cannot be used. Its end is not known.
-    private void passOver(ObjectInfo object) {
-        passedOver = passedOver < 0 ? firstIndexOf(object) : passedOver;
+    private void passOver(ObjectInfo object, Finding why) {
+        findings.add(why);
+        passedOver = passedOver < 0 ? JournalCursor.firstIndexOf(object) : passedOver;
         closable = false;
     }
 
@@ -494,17 +502,6 @@ final class ShardReader {
         } else {
             broken = true;
         }
-    }
-
-    private boolean isWhatItsKeySays(ObjectInfo object, PackFacts facts) {
-        boolean kind =
-                facts.kind() == PackKind.END
-                        ? facts.endIndex() == facts.firstIndex()
-                        : facts.kind() == PackKind.JOURNAL && facts.endIndex() > facts.firstIndex();
-        return kind
-                && facts.clusterId().equals(clusterId)
-                && facts.shard().equals(survey.shard())
-                && facts.firstIndex() == firstIndexOf(object);
     }
 
     private Finding hole(long nextIndex) {
@@ -531,12 +528,11 @@ final class ShardReader {
         }
     }
 
-    private void fold(ObjectInfo object, JournalTail.Read read) throws ObjectStoreException {
+    private void fold(ObjectInfo object, JournalRef ref, Contents read)
+            throws ObjectStoreException {
         PackIndex index = read.index();
         PackFacts facts = index.facts();
-        JournalRef ref =
-                new JournalRef(
-                        object.key(), facts.firstIndex(), facts.endIndex(), index.objectBytes());
+
         Break wrong = walk.breakBefore(index).orElse(null);
         if (wrong != null) {
             breakAt(
@@ -547,7 +543,7 @@ final class ShardReader {
         }
         noteTickEnd(facts.firstIndex());
         try {
-            replayMetadata(ref, index, read.batches());
+            replayMetadata(ref, index, read.metadata());
             walk.take(index, object.lastModified().toEpochMilli());
         } catch (CorruptObjectException e) {
             breakAt(object, Kind.CRC_MISMATCH, String.valueOf(e.getMessage()));

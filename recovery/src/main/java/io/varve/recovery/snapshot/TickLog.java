@@ -7,14 +7,12 @@ import io.varve.manifest.checkpoint.CheckpointStore;
 import io.varve.manifest.checkpoint.ShardCheckpoint;
 import io.varve.manifest.generation.ClusterFiles;
 import io.varve.manifest.generation.Cut;
+import io.varve.manifest.history.JournalCursor;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.key.ObjectName;
 import io.varve.manifest.metadata.MetadataFold;
 import io.varve.manifest.metadata.Tick;
-import io.varve.manifest.pack.PackFacts;
-import io.varve.manifest.pack.PackIndex;
 import io.varve.manifest.pack.PackSection;
-import io.varve.manifest.pack.PackTails;
 import io.varve.manifest.state.PartitionState;
 import io.varve.manifest.whole.WholeObjects;
 import io.varve.objectstore.ObjectInfo;
@@ -45,7 +43,7 @@ final class TickLog {
     private final String clusterId;
     private final ShardId shard;
     private final List<Long> starts;
-    private final PackTails tails;
+
     private final StoreWitness witness;
 
     /// The store's time of each checkpoint, by index.
@@ -97,7 +95,6 @@ final class TickLog {
         this.clusterId = clusterId;
         this.shard = shard;
         this.starts = starts;
-        this.tails = new PackTails(store);
     }
 
     static TickLog of(ObjectStore store, String clusterId, int generation)
@@ -361,22 +358,26 @@ final class TickLog {
         Instant stored = storedAt.getOrDefault(index, Instant.EPOCH);
         List<Twice> twice = new ArrayList<>();
         List<Found> ticks = new ArrayList<>();
-        List<ObjectInfo> journals = BucketSurvey.journalsOf(store, shard, index, until);
-        for (Optional<Changes> read :
-                ParallelReads.map(ParallelReads.ALL_CONNECTIONS, journals, this::read)) {
-            if (read.isEmpty() || read.get().facts().firstIndex() != index) {
+        var cursor =
+                JournalCursor.over(
+                        store, shard, clusterId, index, until, ParallelReads.ALL_CONNECTIONS);
+        for (var step = cursor.next(); step != null; step = cursor.next()) {
+            if (!(step instanceof JournalCursor.Whole read) || read.facts().firstIndex() != index) {
                 return new Stretch(
                         inherited, ticks, twice, reached, endOffset, false, fold.image());
             }
-            read.get()
-                    .batches()
-                    .forEach(batches -> {
-                        var _ = fold.replay(batches);
-                    });
-            index = read.get().facts().endIndex();
-            endOffset = Math.max(endOffset, read.get().endOffset());
+            for (ByteBuffer batches : read.contents().metadata().values()) {
+                var _ = fold.replay(batches);
+            }
+            index = read.facts().endIndex();
+            long records = 0;
+            for (PackSection section : read.contents().index().sections()) {
+                records += section.recordCount();
+                endOffset = Math.max(endOffset, section.endOffset());
+            }
+            Instant journalStored = read.object().lastModified();
             Instant changedAt =
-                    read.get().records() == 1
+                    records == 1
                             ? reached
                             : Instant.ofEpochMilli(
                                     fold.image().provenance().lastContainedLogTimeMs());
@@ -385,20 +386,20 @@ final class TickLog {
                             completeAt(
                                     fold.image(),
                                     fold.image().provenance().lastContainedLogTimeMs()),
-                            read.get().storedAt());
+                            journalStored);
             if (own.isAfter(reached)) {
                 reached = own;
             } else if (!StoreWitness.agree(own, reached)
                     && StoreWitness.agree(reached, stored)
-                    && !read.get().storedAt().isBefore(stored)) {
+                    && !journalStored.isBefore(stored)) {
                 // The store agreed with the clock until it was set back, and has gone on.
-                reached = Collections.max(List.of(reached, read.get().storedAt()));
-            } else if (read.get().records() > 0 && !StoreWitness.agree(own, reached)) {
+                reached = Collections.max(List.of(reached, journalStored));
+            } else if (records > 0 && !StoreWitness.agree(own, reached)) {
                 // The clock was set back, and the store cannot say which time was right.
                 twice.add(new Twice(own, reached));
                 reached = own;
             }
-            stored = read.get().storedAt();
+            stored = journalStored;
             Optional<Found> found = found(fold.image(), index, reached, changedAt, endOffset);
             if (!found.map(Found::tick).equals(known)) {
                 found.ifPresent(ticks::add);
@@ -429,43 +430,5 @@ final class TickLog {
                                 completeAt,
                                 changedAt,
                                 endOffset));
-    }
-
-    private record Changes(
-            PackFacts facts,
-            List<ByteBuffer> batches,
-            long records,
-            long endOffset,
-            Instant storedAt) {}
-
-    /// @return empty when it is gone, damaged or another one
-    private Optional<Changes> read(ObjectInfo journal) throws ObjectStoreException {
-        try {
-            PackTails.Tail tail = tails.open(journal.key(), null);
-            PackIndex index = tail.index();
-            List<ByteBuffer> batches = new ArrayList<>();
-            for (PackSection section : index.sections()) {
-                if (section.hasRecords()) {
-                    batches.add(tails.readSection(journal.key(), tail, section));
-                }
-            }
-            return Optional.of(
-                            new Changes(
-                                    index.facts(),
-                                    batches,
-                                    index.sections().stream()
-                                            .mapToLong(PackSection::recordCount)
-                                            .sum(),
-                                    index.sections().stream()
-                                            .mapToLong(PackSection::endOffset)
-                                            .max()
-                                            .orElse(0),
-                                    journal.lastModified()))
-                    .filter(read ->
-                            read.facts().clusterId().equals(clusterId)
-                                    && read.facts().shard().equals(shard));
-        } catch (ObjectStoreException.NotFound | CorruptObjectException _) {
-            return Optional.empty();
-        }
     }
 }

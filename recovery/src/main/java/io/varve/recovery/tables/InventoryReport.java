@@ -3,7 +3,7 @@ package io.varve.recovery.tables;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.varve.manifest.whole.Json;
 import io.varve.objectstore.ByteRange;
 import io.varve.objectstore.ObjectSlice;
 import io.varve.objectstore.ObjectStore;
@@ -107,7 +107,7 @@ public record InventoryReport(
         byte[] text = new byte[bytes.remaining()];
         bytes.get(text);
         try {
-            return new ObjectMapper().readTree(text);
+            return Json.LENIENT.readTree(text);
         } catch (JsonProcessingException e) {
             throw notOne("no JSON");
         }

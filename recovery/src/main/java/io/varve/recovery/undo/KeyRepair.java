@@ -9,10 +9,9 @@ import io.varve.objectstore.ObjectStoreException;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.content.PartitionPlan;
 import io.varve.recovery.content.TopicPlan;
-import io.varve.recovery.export.CommittedRecords;
-import io.varve.recovery.export.ExportCut;
-import io.varve.recovery.export.ExportTopic;
 import io.varve.recovery.history.LaterRestores;
+import io.varve.recovery.records.CommittedRecords;
+import io.varve.recovery.records.PartitionRange;
 import io.varve.recovery.snapshot.BucketSnapshot;
 import io.varve.recovery.snapshot.Moment;
 import java.nio.ByteBuffer;
@@ -161,12 +160,12 @@ public final class KeyRepair {
 
     /// What to write into one partition.
     public final class Writes {
-        private final ExportTopic.Partition records;
+        private final PartitionRange records;
         private final TreeMap<Long, Boolean> asTombstone = new TreeMap<>();
         private final Map<UUID, Long> lastOffsets = new HashMap<>();
         private final long stableEnd;
 
-        private Writes(ExportTopic.Partition records, long stableEnd) {
+        private Writes(PartitionRange records, long stableEnd) {
             this.records = records;
             this.stableEnd = stableEnd;
         }
@@ -256,37 +255,21 @@ public final class KeyRepair {
     }
 
     /// Takes each offset from the newest piece that has it.
-    private ExportTopic.Partition records(PartitionId id) {
+    private PartitionRange records(PartitionId id) {
         TopicHistory.Piece newest = history.of(id).getLast();
-        List<ExportTopic.Stretch> stretches = new ArrayList<>();
+        List<PartitionRange.Stretch> stretches = new ArrayList<>();
         long start = Long.MAX_VALUE;
         for (TopicHistory.Piece piece : history.of(id).reversed()) {
             PartitionPlan plan = piece.plan().hiding(unseen.getOrDefault(id, HiddenOffsets.NONE));
             if (plan.logStart() < start) {
                 long end =
                         stretches.isEmpty() ? plan.endOffset() : Math.min(start, piece.endOffset());
-                stretches.addFirst(new ExportTopic.Stretch(plan, plan.logStart(), end));
+                stretches.addFirst(new PartitionRange.Stretch(plan, plan.logStart(), end));
                 start = plan.logStart();
             }
         }
-        List<ExportCut.Open> open = new ArrayList<>();
-        newest.plan()
-                .state()
-                .producers()
-                .forEach(producer ->
-                        producer.openTxnFirstOffset()
-                                .ifPresent(first ->
-                                        open.add(
-                                                new ExportCut.Open(
-                                                        producer.producerId(),
-                                                        first,
-                                                        newest.committed()
-                                                                .contains(
-                                                                        producer.producerId())))));
-        return new ExportTopic.Partition(
-                id.partition(),
-                new ExportCut.Partition(start, newest.plan().endOffset(), "", open),
-                stretches);
+        return new PartitionRange(
+                stretches, PartitionRange.openIn(newest.plan(), newest.committed()));
     }
 
     private interface Reader<E extends Exception> {
@@ -294,7 +277,7 @@ public final class KeyRepair {
     }
 
     private <E extends Exception> void read(
-            ExportTopic.Partition partition, long fromOffset, Reader<E> reader)
+            PartitionRange partition, long fromOffset, Reader<E> reader)
             throws ObjectStoreException, RecoveryException, E {
         List<String> lost = new ArrayList<>();
         try (var records =

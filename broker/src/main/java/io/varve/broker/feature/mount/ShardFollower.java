@@ -9,28 +9,19 @@ import io.varve.manifest.checkpoint.CheckpointStore;
 import io.varve.manifest.checkpoint.JournalRef;
 import io.varve.manifest.checkpoint.ShardCheckpoint;
 import io.varve.manifest.history.Break;
+import io.varve.manifest.history.JournalCursor;
 import io.varve.manifest.history.ShardWalk;
 import io.varve.manifest.key.BucketKeys;
-import io.varve.manifest.key.ObjectName;
-import io.varve.manifest.pack.PackFacts;
 import io.varve.manifest.pack.PackIndex;
-import io.varve.manifest.pack.PackKind;
-import io.varve.manifest.pack.PackSection;
-import io.varve.manifest.pack.PackTails;
 import io.varve.manifest.state.PartitionLedger;
 import io.varve.manifest.state.PartitionState;
-import io.varve.manifest.whole.WholeObjects;
-import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
-import io.varve.objectstore.ParallelReads;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.Gatherers;
 
 /// Follows one life of a writer's shard: its newest checkpoint, then the index of each journal. The
 /// name of the next journal is known, so a poll that finds nothing costs one HEAD request. Owner:
@@ -50,13 +41,11 @@ final class ShardFollower {
         void journal(JournalRef journal, PackIndex index, List<ByteBuffer> metadata);
     }
 
-    private record Read(ObjectInfo object, PackIndex index, List<ByteBuffer> metadata) {}
-
     private final ObjectStore store;
     private final String clusterId;
     private final ShardId shard;
     private final Listener listener;
-    private final PackTails tails;
+
     private ShardWalk walk = new ShardWalk();
     private String checkpointKey = "";
     private OptionalLong surveyedNs = OptionalLong.empty();
@@ -67,7 +56,6 @@ final class ShardFollower {
         this.clusterId = clusterId;
         this.shard = shard;
         this.listener = listener;
-        this.tails = new PackTails(store);
     }
 
     /// Reads all that the bucket has now.
@@ -124,48 +112,29 @@ final class ShardFollower {
     }
 
     private void readJournals() throws ObjectStoreException {
-        List<ObjectInfo> listed = new ArrayList<>();
-        WholeObjects.walk(
-                store,
-                BucketKeys.journalPrefix(shard),
-                walk.endIndex() == 0 ? "" : BucketKeys.journal(shard, walk.endIndex() - 1),
-                listed::add);
-        listed.removeIf(object -> !(BucketKeys.parse(object.key()) instanceof ObjectName.Journal));
-        for (List<ObjectInfo> some :
-                listed.stream().gather(Gatherers.windowFixed(JOURNALS_AT_ONCE)).toList()) {
-            for (Read read : ParallelReads.map(some, this::read)) {
-                if (!ended) {
-                    take(read);
-                }
-            }
+        var cursor =
+                JournalCursor.over(
+                        store, shard, clusterId, walk.endIndex(), Long.MAX_VALUE, JOURNALS_AT_ONCE);
+        for (var read = cursor.nextWhole();
+                read != null;
+                read = ended ? null : cursor.nextWhole()) {
+            take(read);
         }
     }
 
-    private Read read(ObjectInfo object) throws ObjectStoreException {
-        PackTails.Tail tail = tails.open(object.key(), null);
-        List<ByteBuffer> metadata = new ArrayList<>();
-        for (PackSection section : tail.index().sections()) {
-            if (shard.isMetadata() && section.hasRecords()) {
-                metadata.add(tails.readSection(object.key(), tail, section));
-            }
-        }
-        return new Read(object, tail.index(), metadata);
-    }
-
-    private void take(Read read) throws ObjectStoreException {
+    private void take(JournalCursor.Whole read) throws ObjectStoreException {
         String key = read.object().key();
-        PackFacts facts = read.index().facts();
-        requireOwn(key, facts.clusterId(), facts.shard());
-        if (facts.firstIndex() > walk.endIndex()) {
+        PackIndex index = read.contents().index();
+        if (read.facts().firstIndex() > walk.endIndex()) {
             throw new ObjectStoreException.NotFound(
                     "a journal is missing: key=" + BucketKeys.journal(shard, walk.endIndex()),
                     null);
         }
-        if (facts.kind() == PackKind.END) {
+        if (read instanceof JournalCursor.End) {
             ended = true;
             return;
         }
-        Break wrong = walk.breakBefore(read.index()).orElse(null);
+        Break wrong = walk.breakBefore(index).orElse(null);
         if (wrong != null) {
             throw new CorruptObjectException(
                     "journal does not continue the one before it: key="
@@ -173,12 +142,8 @@ final class ShardFollower {
                             + ", "
                             + wrong.text());
         }
-        listener.journal(
-                new JournalRef(
-                        key, facts.firstIndex(), facts.endIndex(), read.index().objectBytes()),
-                read.index(),
-                read.metadata());
-        walk.take(read.index(), read.object().lastModified().toEpochMilli());
+        listener.journal(read.ref(), index, List.copyOf(read.contents().metadata().values()));
+        walk.take(index, read.object().lastModified().toEpochMilli());
     }
 
     private void requireOwn(String key, String ofCluster, ShardId ofShard) {

@@ -3,11 +3,11 @@ package io.varve.broker.feature.rehearsal;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.management.OperatingSystemMXBean;
 import io.varve.broker.config.RehearsalConfig;
 import io.varve.broker.feature.rehearsal.RehearsalSchedule.Outcome;
 import io.varve.broker.service.OwnProgram;
+import io.varve.manifest.whole.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
@@ -202,7 +202,7 @@ final class RehearsalProcess {
     private static Outcome outcome(int exitCode, Path out, Path err) {
         String printed = text(out);
         try {
-            JsonNode report = new ObjectMapper().readTree(printed);
+            JsonNode report = Json.LENIENT.readTree(printed);
             if (report.has("verdict")) {
                 return new Outcome(
                         exitCode == 0 && report.get("verdict").asText().equals("passed"),

@@ -3,13 +3,13 @@ package io.varve.broker.feature.rehearsal;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.varve.broker.config.RehearsalConfig;
 import io.varve.broker.feature.rehearsal.RehearsalRoutes.Past;
 import io.varve.broker.feature.rehearsal.RehearsalSchedule.Outcome;
 import io.varve.manifest.metadata.LastRehearsal;
 import io.varve.manifest.metadata.PastRehearsal;
+import io.varve.manifest.whole.Json;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -158,7 +158,7 @@ final class RehearsalRuns implements AutoCloseable {
 
     private static JsonNode parsed(String report) {
         try {
-            return new ObjectMapper().readTree(report);
+            return Json.LENIENT.readTree(report);
         } catch (JsonProcessingException _) {
             return MissingNode.getInstance(); // it says why there is none
         }
