@@ -74,7 +74,7 @@
                     ${found.topic() == null ? Show.NONE : found.topic() + (found.partition() == null ? "" : " / " + found.partition())}
                     @if(found.baseOffset() != null && found.endOffset() != null && found.endOffset() > found.baseOffset())<small>offsets ${Show.count(found.baseOffset())} to ${Show.count(found.endOffset() - 1)}</small>@endif
                   </td>
-                  <td class="name">${Verdict.withoutKey(found.message(), found.key())}<small class="mono">${found.key()}</small></td>
+                  <td class="name">${Show.sentence(found.message())}@if(!found.message().contains(found.key()))<small class="mono">${found.key()}</small>@endif</td>
                 </tr>
               @endfor
             </tbody>

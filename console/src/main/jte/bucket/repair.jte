@@ -39,7 +39,7 @@
             @for(var row : page.paging().rowsOf(result.objects()))
               <tr>
                 <td>@if(row.state().equals("done"))<span class="badge good">Brought back</span>@elseif(row.state().equals("possible"))<span class="badge warn">Can come back</span>@else<span class="badge bad">Cannot come back</span>@endif</td>
-                <td class="name">${Verdict.withoutKey(row.wrong(), row.key())}<small class="mono">${row.key()}</small></td>
+                <td class="name">${Show.sentence(row.wrong())}@if(!row.wrong().contains(row.key()))<small class="mono">${row.key()}</small>@endif</td>
                 <td class="name how">@template.bucket.words(row.how())</td>
               </tr>
             @endfor

@@ -3,8 +3,10 @@ package io.varve.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.manifest.whole.Json;
+import io.varve.recovery.Failure;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -21,13 +23,13 @@ public interface BrokerApi {
         public <T> T as(Class<T> type) throws CommandFailure {
             if (status != HttpURLConnection.HTTP_OK) {
                 JsonNode error = read(JsonNode.class).path("error");
+                String message = error.path("message").asText("status " + status);
                 String remedy = error.path("remedy").asText("");
+                Failure told =
+                        remedy.isEmpty() ? Failure.received(message) : new Failure(message, remedy);
                 throw new CommandFailure(
                         CommandFailure.Kind.ofStatus(status),
-                        error.path("message").asText("status " + status)
-                                + ": "
-                                + place
-                                + (remedy.isEmpty() ? "" : "; " + remedy));
+                        new Failure(told.message(), place, told.remedy()));
             }
             return read(type);
         }
@@ -76,5 +78,14 @@ public interface BrokerApi {
     /// As [#post], as a value.
     default <T> T post(String path, Class<T> type) throws CommandFailure {
         return Json.LENIENT.convertValue(post(path), type);
+    }
+
+    /// As [#post], with a record as the body and as the answer.
+    default <T> T post(String path, Object body, Class<T> type) throws CommandFailure {
+        return send(
+                        "POST",
+                        path,
+                        Json.LENIENT.valueToTree(body).toString().getBytes(StandardCharsets.UTF_8))
+                .as(type);
     }
 }

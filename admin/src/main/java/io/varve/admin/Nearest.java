@@ -2,6 +2,7 @@
 package io.varve.admin;
 
 import io.varve.objectstore.NearestName;
+import io.varve.recovery.Failure;
 import java.util.Collection;
 
 /// What a user may have meant by a name that is not there. Stateless.
@@ -12,10 +13,14 @@ public final class Nearest {
     /// @param see what to do when no name is near
     public static CommandFailure noSuch(
             String kind, String name, Collection<String> known, String see) {
-        String hint = hint(name, known);
+
         return new CommandFailure(
                 CommandFailure.Kind.NOT_FOUND,
-                "no such " + kind + ": " + name + (hint.isEmpty() ? "; " + see : hint));
+                new Failure(
+                        "no such " + kind + ": " + name,
+                        NearestName.similar(name, known)
+                                .map(near -> "did you mean " + near + "?")
+                                .orElse(see)));
     }
 
     /// As `; did you mean orders?`; nothing when no name is near.

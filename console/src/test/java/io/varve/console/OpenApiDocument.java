@@ -62,6 +62,8 @@ final class OpenApiDocument {
                                 Option.EXTRA_OPEN_API_FORMAT_VALUES,
                                 Option.PLAIN_DEFINITION_KEYS);
         config.forFields()
+                .withIgnoreCheck(field ->
+                        field.getAnnotationConsideringFieldAndGetter(JsonIgnore.class) != null)
                 .withNullableCheck(field -> !field.isFakeContainerItemScope() && mayBeNull(field))
                 .withRequiredCheck(field -> !mayBeNull(field));
         config.forTypesInGeneral()

@@ -5,6 +5,7 @@ import io.varve.admin.Cluster;
 import io.varve.admin.CommandFailure;
 import io.varve.admin.Nearest;
 import io.varve.broker.security.Users;
+import io.varve.recovery.Failure;
 import java.util.List;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
@@ -81,9 +82,9 @@ public final class Accounts {
     public static void requireScramName(String name) throws CommandFailure {
         if (!Users.fitsScram(name)) {
             throw new CommandFailure(
-                    "a user of this name could not log in by SCRAM: "
-                            + name
-                            + "; use only ASCII characters");
+                    new Failure(
+                            "a user of this name could not log in by SCRAM: " + name,
+                            "use only ASCII characters"));
         }
     }
 
@@ -96,7 +97,8 @@ public final class Accounts {
                 && list().stream().anyMatch(account -> account.user().equals(name))) {
             if (ifExists != null) {
                 throw new CommandFailure(
-                        CommandFailure.Kind.CONFLICT, "user exists: " + name + "; " + ifExists);
+                        CommandFailure.Kind.CONFLICT,
+                        new Failure("user exists: " + name, String.valueOf(ifExists)));
             }
         } else {
             requireScramName(name);
@@ -113,7 +115,10 @@ public final class Accounts {
     private Account store(String what, String name, String password) throws CommandFailure {
         if (password.isEmpty() || password.contains("\n") || password.contains("\r")) {
             throw new CommandFailure(
-                    "the password is empty or has several lines: user=" + name + "; give one line");
+                    new Failure(
+                            "the password is empty or has several lines",
+                            "user=" + name,
+                            "give one line"));
         }
         for (ScramMechanism mechanism : MECHANISMS) {
             alter(

@@ -2,6 +2,7 @@
 package io.varve.admin.access;
 
 import io.varve.admin.CommandFailure;
+import io.varve.recovery.Failure;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
@@ -89,12 +90,10 @@ public record Acl(
             }
         }
         throw new CommandFailure(
-                "no such "
-                        + kind
-                        + ": "
-                        + text
-                        + "; use one of "
-                        + known.stream().map(Acl::word).collect(Collectors.joining(", ")));
+                new Failure(
+                        "no such " + kind + ": " + text,
+                        "use one of "
+                                + known.stream().map(Acl::word).collect(Collectors.joining(", "))));
     }
 
     /// `User:alice` for `alice`. A name that has its type stays.
@@ -104,7 +103,8 @@ public record Acl(
                         ? "User:" + name.substring(5)
                         : name.matches("[A-Z]\\w*:.*") ? name : "User:" + name;
         if (principal.equals("User:")) {
-            throw new CommandFailure("the user's name is empty; give one, or * for everybody");
+            throw new CommandFailure(
+                    new Failure("the user's name is empty", "give one, or * for everybody"));
         }
         return principal;
     }

@@ -2,6 +2,7 @@
 package io.varve.admin.access;
 
 import io.varve.admin.CommandFailure;
+import io.varve.recovery.Failure;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -64,7 +65,7 @@ public record AclRule(
     /// JSON may leave out any list.
     static <T> List<T> given(@Nullable List<T> list) throws CommandFailure {
         if (list != null && list.stream().anyMatch(Objects::isNull)) {
-            throw new CommandFailure("a list has null in it; leave that entry out");
+            throw new CommandFailure(new Failure("a list has null in it", "leave that entry out"));
         }
         return list == null ? List.of() : list;
     }
@@ -93,7 +94,8 @@ public record AclRule(
             return existing.stream().filter(Set.copyOf(expanded())::contains).toList();
         }
         if (given(principals).isEmpty() && given(resources).isEmpty()) {
-            throw new CommandFailure("nothing says which ACLs; name a user, a resource, or both");
+            throw new CommandFailure(
+                    new Failure("nothing says which ACLs", "name a user, a resource, or both"));
         }
         boolean either = permission == null || permission.isEmpty();
         List<String> users = principalNames();
@@ -128,11 +130,14 @@ public record AclRule(
                                 "permission",
                                 Objects.requireNonNullElse(permission, "")));
         if (given(principals).isEmpty()) {
-            throw new CommandFailure("no user is named; say who is allowed or denied");
+            throw new CommandFailure(
+                    new Failure("no user is named", "say who is allowed or denied"));
         }
         if (given(resources).isEmpty()) {
             throw new CommandFailure(
-                    "no resource is named; give a topic, a group, a transactional id, or the cluster");
+                    new Failure(
+                            "no resource is named",
+                            "give a topic, a group, a transactional id, or the cluster"));
         }
         List<String> addresses = addresses().isEmpty() ? List.of(Acl.ANY) : addresses();
         SortedSet<Acl> acls = new TreeSet<>(Acl.ORDER);
@@ -152,9 +157,9 @@ public record AclRule(
                                         target.isPrefix()));
                         if (acls.size() > ACLS_MAX) {
                             throw new CommandFailure(
-                                    "more than "
-                                            + ACLS_MAX
-                                            + " ACLs at once; use prefixes, or go in steps");
+                                    new Failure(
+                                            "more than " + ACLS_MAX + " ACLs at once",
+                                            "use prefixes, or go in steps"));
                         }
                     }
                 }
@@ -221,9 +226,9 @@ public record AclRule(
         }
         if (wanted.isEmpty()) {
             throw new CommandFailure(
-                    "no operation on the "
-                            + Acl.word(type)
-                            + "; name one, or choose a preset that uses it");
+                    new Failure(
+                            "no operation on the " + Acl.word(type),
+                            "name one, or choose a preset that uses it"));
         }
         return wanted;
     }
@@ -232,7 +237,9 @@ public record AclRule(
             throws CommandFailure {
         if (acls.stream().noneMatch(acl -> acl.resourceType().equals(type))) {
             throw new CommandFailure(
-                    "a " + Acl.word(preset) + " needs a " + type + "; name one, or * for all");
+                    new Failure(
+                            "a " + Acl.word(preset) + " needs a " + type,
+                            "name one, or * for all"));
         }
     }
 
@@ -249,33 +256,33 @@ public record AclRule(
         ResourceType type = acl.binding().pattern().resourceType();
         if (!operationsOf(type).contains(acl.operation())) {
             throw new CommandFailure(
-                    acl.operation()
-                            + " is no operation on a "
-                            + acl.resourceType()
-                            + "; use one of "
-                            + String.join(", ", operationsOf(type)));
+                    new Failure(
+                            acl.operation() + " is no operation on a " + acl.resourceType(),
+                            "use one of " + String.join(", ", operationsOf(type))));
         }
         if (!acl.host().equals(Acl.ANY) && address(acl.host()).isEmpty()) {
             throw new CommandFailure(
-                    "not an IP address: "
-                            + acl.host()
-                            + "; an ACL takes single addresses, no names or ranges");
+                    new Failure(
+                            "not an IP address: " + acl.host(),
+                            "an ACL takes single addresses, no names or ranges"));
         }
         if (acl.name().isEmpty()) {
             throw new CommandFailure(
-                    "the name of the " + acl.resourceType() + " is empty; give one, or * for all");
+                    new Failure(
+                            "the name of the " + acl.resourceType() + " is empty",
+                            "give one, or * for all"));
         }
         if (acl.name().endsWith("*") && (acl.prefixed() || acl.name().length() > 1)) {
             throw new CommandFailure(
-                    "a star stands for all names only when it is alone: "
-                            + acl.name()
-                            + "; give the start of the names as a prefix, without the star");
+                    new Failure(
+                            "a star stands for all names only when it is alone: " + acl.name(),
+                            "give the start of the names as a prefix, without the star"));
         }
         if (type == ResourceType.TOPIC && !acl.name().matches("\\*|[\\w.-]{1,249}")) {
             throw new CommandFailure(
-                    "no topic can have this name: "
-                            + acl.name()
-                            + "; names have only letters, digits, dots, dashes and underscores");
+                    new Failure(
+                            "no topic can have this name: " + acl.name(),
+                            "names have only letters, digits, dots, dashes and underscores"));
         }
     }
 }

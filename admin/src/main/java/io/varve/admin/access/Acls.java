@@ -5,6 +5,7 @@ import io.varve.admin.Cluster;
 import io.varve.admin.CommandFailure;
 import io.varve.admin.config.ConfigScope;
 import io.varve.admin.config.Configs;
+import io.varve.recovery.Failure;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -59,7 +60,9 @@ public final class Acls {
             if (e.getCause() instanceof SecurityDisabledException) {
                 throw new CommandFailure(
                         CommandFailure.Kind.CONFLICT,
-                        "the cluster has no authorizer, so everybody may do everything and there are no ACLs; set authorizer.class.name and super.users on all brokers");
+                        new Failure(
+                                "the cluster has no authorizer, so everybody may do everything and there are no ACLs",
+                                "set authorizer.class.name and super.users on all brokers"));
             }
             throw Rights.explained(e, "Describe");
         }
@@ -122,7 +125,9 @@ public final class Acls {
         if (removed.isEmpty()) {
             throw new CommandFailure(
                     CommandFailure.Kind.NOT_FOUND,
-                    "no ACL fits, and nothing was removed; the list of ACLs shows their names, prefixes and hosts");
+                    new Failure(
+                            "no ACL fits, and nothing was removed",
+                            "the list of ACLs shows their names, prefixes and hosts"));
         }
         Set<Acl> gone = Set.copyOf(removed);
         return new Change(

@@ -2,6 +2,7 @@
 package io.varve.admin.access;
 
 import io.varve.admin.CommandFailure;
+import io.varve.recovery.Failure;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -54,7 +55,9 @@ public record QuotaOwner(@Nullable String user, @Nullable String clientId, @Null
     void requireSomebody() throws CommandFailure {
         if (names().isEmpty() || (ip != null && names().size() > 1)) {
             throw new CommandFailure(
-                    "it is not clear whose quota this is; name a user, a client id, both, or only an address");
+                    new Failure(
+                            "it is not clear whose quota this is",
+                            "name a user, a client id, both, or only an address"));
         }
     }
 
@@ -63,11 +66,14 @@ public record QuotaOwner(@Nullable String user, @Nullable String clientId, @Null
         requireSomebody();
         if (names().containsValue("*")) {
             throw new CommandFailure(
-                    "a star means nothing in a quota; the default holds for each one without a quota of its own");
+                    new Failure(
+                            "a star means nothing in a quota",
+                            "the default holds for each one without a quota of its own"));
         }
         if (user != null && user.startsWith("User:")) {
             throw new CommandFailure(
-                    "a quota names a user without its type: " + user + "; leave out User:");
+                    new Failure(
+                            "a quota names a user without its type: " + user, "leave out User:"));
         }
     }
 

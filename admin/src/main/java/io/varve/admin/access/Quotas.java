@@ -5,6 +5,7 @@ import io.varve.admin.ByteSize;
 import io.varve.admin.Cluster;
 import io.varve.admin.CommandFailure;
 import io.varve.admin.Nearest;
+import io.varve.recovery.Failure;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
@@ -93,17 +94,17 @@ public final class Quotas {
             throws CommandFailure {
         owner.requireEffect();
         if (values.isEmpty()) {
-            throw new CommandFailure("no quota is given; use one of " + String.join(", ", KEYS));
+            throw new CommandFailure(
+                    new Failure("no quota is given", "use one of " + String.join(", ", KEYS)));
         }
         List<Quota> quotas = new ArrayList<>();
         for (Map.Entry<String, String> value : values.entrySet()) {
             String key = key(value.getKey());
             if (key.equals("connection_creation_rate") != (owner.ip() != null)) {
                 throw new CommandFailure(
-                        key
-                                + " is no quota for "
-                                + owner.text()
-                                + "; addresses have connection_creation_rate, users and client ids the others");
+                        new Failure(
+                                key + " is no quota for " + owner.text(),
+                                "addresses have connection_creation_rate, users and client ids the others"));
             }
             quotas.add(new Quota(owner, key, amount(key, String.valueOf(value.getValue()))));
         }
@@ -137,9 +138,9 @@ public final class Quotas {
         if (found.isEmpty()) {
             throw new CommandFailure(
                     CommandFailure.Kind.NOT_FOUND,
-                    "no such quota for "
-                            + owner.text()
-                            + "; the list of quotas shows what there is");
+                    new Failure(
+                            "no such quota for " + owner.text(),
+                            "the list of quotas shows what there is"));
         }
         return found;
     }
@@ -183,13 +184,12 @@ public final class Quotas {
                 || (!bytes && text.toUpperCase(Locale.ROOT).contains("B"))
                 || (text.contains("%") && !key.equals("request_percentage"))) {
             throw new CommandFailure(
-                    "not an amount: "
-                            + key
-                            + "="
-                            + text
-                            + (bytes
-                                    ? "; write bytes a second, as 1048576, 10MiB or 1.5GB"
-                                    : "; write a number, as 50 or 2.5"));
+                    new Failure(
+                            "not an amount",
+                            key + "=" + text,
+                            bytes
+                                    ? "write bytes a second, as 1048576, 10MiB or 1.5GB"
+                                    : "write a number, as 50 or 2.5"));
         }
         BigDecimal value = new BigDecimal(amount.group(1));
         if (amount.group(2) != null) {
@@ -202,11 +202,9 @@ public final class Quotas {
         }
         if (value.signum() == 0) {
             throw new CommandFailure(
-                    "a quota must be above 0: "
-                            + key
-                            + "="
-                            + text
-                            + "; remove it to lift the limit, or use an ACL to stop a client");
+                    new Failure(
+                            "a quota must be above 0: " + key + "=" + text,
+                            "remove it to lift the limit, or use an ACL to stop a client"));
         }
         return plain(value);
     }

@@ -3,6 +3,7 @@ package io.varve.admin.access;
 
 import io.varve.admin.Cluster;
 import io.varve.admin.CommandFailure;
+import io.varve.recovery.Failure;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 
@@ -25,7 +26,9 @@ final class Rights {
     static CommandFailure explained(CommandFailure failure, String operation) {
         return failure.getCause() instanceof ClusterAuthorizationException refusal
                 ? new CommandFailure(
-                        failure.getMessage() + "; it takes " + operation + " on the cluster",
+                        new Failure(
+                                String.valueOf(failure.getMessage()),
+                                "it takes " + operation + " on the cluster"),
                         refusal)
                 : failure;
     }

@@ -3,6 +3,7 @@ package io.varve.admin.access;
 
 import io.varve.admin.Cluster;
 import io.varve.admin.CommandFailure;
+import io.varve.recovery.Failure;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -110,9 +111,9 @@ public final class Tokens {
                 .orElseThrow(() ->
                         new CommandFailure(
                                 CommandFailure.Kind.NOT_FOUND,
-                                "no such token: "
-                                        + id
-                                        + "; varve token list shows those that you may see"));
+                                new Failure(
+                                        "no such token: " + id,
+                                        "varve token list shows those that you may see")));
     }
 
     private <T> T ask(String what, KafkaFuture<T> answer) throws CommandFailure {
@@ -122,12 +123,15 @@ public final class Tokens {
             throw switch (e.getCause()) {
                 case DelegationTokenDisabledException cause ->
                         new CommandFailure(
-                                e.getMessage()
-                                        + "; set delegation.token.secret.key, the same on all brokers",
+                                new Failure(
+                                        String.valueOf(e.getMessage()),
+                                        "set delegation.token.secret.key, the same on all brokers"),
                                 cause);
                 case UnsupportedByAuthenticationException cause ->
                         new CommandFailure(
-                                e.getMessage() + "; log in with a password or a certificate",
+                                new Failure(
+                                        String.valueOf(e.getMessage()),
+                                        "log in with a password or a certificate"),
                                 cause);
                 case null, default -> e;
             };

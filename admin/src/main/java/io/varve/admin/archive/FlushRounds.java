@@ -5,6 +5,7 @@ import io.varve.admin.BrokerApi;
 import io.varve.admin.CommandFailure;
 import io.varve.broker.http.AdminView.Flushed;
 import io.varve.broker.http.AdminView.FlushedPartition;
+import io.varve.recovery.Failure;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -99,11 +100,10 @@ public final class FlushRounds {
         missing.removeAll(flushed.keySet());
         if (!missing.isEmpty()) {
             throw new CommandFailure(
-                    "not everything was flushed, a shard has no leader or changed it: partitions="
-                            + missing.size()
-                            + ", first="
-                            + missing.iterator().next()
-                            + "; run it again");
+                    new Failure(
+                            "not everything was flushed, a shard has no leader or changed it",
+                            "partitions=" + missing.size() + ", first=" + missing.iterator().next(),
+                            "run it again"));
         }
     }
 }

@@ -8,6 +8,7 @@ import io.varve.broker.http.FreeText;
 import io.varve.broker.http.HttpUser;
 import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.key.ObjectName;
+import io.varve.recovery.Failure;
 import io.varve.recovery.audit.AuditView;
 import java.util.List;
 import java.util.Map;
@@ -96,7 +97,9 @@ public record BucketSight(HttpUser user) {
         String message = String.valueOf(failure.getMessage());
         return text(message).equals(message)
                 ? failure
-                : new CommandFailure(failure.kind(), "it could not be done; " + FreeText.HIDDEN);
+                : new CommandFailure(
+                        failure.kind(),
+                        new Failure("it could not be done", String.valueOf(FreeText.HIDDEN)));
     }
 
     public String text(String text) {

@@ -2,6 +2,7 @@
 package io.varve.admin.cluster;
 
 import io.varve.admin.CommandFailure;
+import io.varve.recovery.Failure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -61,9 +62,9 @@ public final class Attempt<T> {
             task.cancel(true);
             throw new CommandFailure(
                     CommandFailure.Kind.UNAVAILABLE,
-                    "no answer within "
-                            + limit.toSeconds()
-                            + " s; see whether the brokers are overloaded or stand still");
+                    new Failure(
+                            "no answer within " + limit.toSeconds() + " s",
+                            "see whether the brokers are overloaded or stand still"));
         } catch (InterruptedException e) {
             task.cancel(true);
             Thread.currentThread().interrupt();

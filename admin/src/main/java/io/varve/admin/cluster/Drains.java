@@ -7,6 +7,7 @@ import io.varve.admin.CommandFailure;
 import io.varve.broker.http.AdminView.CarriedShards;
 import io.varve.broker.http.AdminView.ClusterState;
 import io.varve.broker.http.AdminView.ShardState;
+import io.varve.recovery.Failure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -111,11 +112,10 @@ public final class Drains {
     public static List<Integer> shardsToMove(ClusterState state, int broker) throws CommandFailure {
         if (Majorities.alive(state).contains(broker)) {
             throw new CommandFailure(
-                    "the broker is running, or was a moment ago: broker="
-                            + broker
-                            + "; empty a running broker with `varve cluster drain "
-                            + broker
-                            + "`");
+                    new Failure(
+                            "the broker is running, or was a moment ago",
+                            "broker=" + broker,
+                            "empty a running broker with `varve cluster drain " + broker + "`"));
         }
         Optional<String> stuck = Majorities.withoutMajority(state, broker);
         if (stuck.isPresent()) {
@@ -135,13 +135,10 @@ public final class Drains {
         if (!shards.isEmpty()) {
             throw new CommandFailure(
                     CommandFailure.Kind.CONFLICT,
-                    "the broker still carries shards: broker="
-                            + broker
-                            + ", shards="
-                            + shards
-                            + "; run `varve cluster drain "
-                            + broker
-                            + "` first");
+                    new Failure(
+                            "the broker still carries shards",
+                            "broker=" + broker + ", shards=" + shards,
+                            "run `varve cluster drain " + broker + "` first"));
         }
         try (Admin admin = cluster.admin()) {
             cluster.ask("cannot forget broker " + broker, admin.unregisterBroker(broker).all());

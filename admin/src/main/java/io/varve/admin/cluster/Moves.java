@@ -6,6 +6,7 @@ import io.varve.admin.CommandFailure;
 import io.varve.broker.http.AdminView.BrokerState;
 import io.varve.broker.metadata.Balance;
 import io.varve.broker.metadata.Racks;
+import io.varve.recovery.Failure;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -95,12 +96,10 @@ public final class Moves implements AutoCloseable {
             if (replicas == null) {
                 throw new CommandFailure(
                         CommandFailure.Kind.NOT_FOUND,
-                        "no such partition: topic="
-                                + topic
-                                + ", partition="
-                                + number
-                                + "; give 0 to "
-                                + (now.size() - 1));
+                        new Failure(
+                                "no such partition",
+                                "topic=" + topic + ", partition=" + number,
+                                "give 0 to " + (now.size() - 1)));
             }
             next.putIfAbsent(
                     partition,
@@ -128,10 +127,11 @@ public final class Moves implements AutoCloseable {
                 || Set.copyOf(brokers).size() < brokers.size()
                 || !takers.containsAll(brokers)) {
             throw new CommandFailure(
-                    "cannot place replicas there: brokers="
-                            + brokers
-                            + "; name each broker once, of those that run and are not drained: "
-                            + takers);
+                    new Failure(
+                            "cannot place replicas there",
+                            "brokers=" + brokers,
+                            "name each broker once, of those that run and are not drained: "
+                                    + takers));
         }
         return brokers;
     }
@@ -139,13 +139,12 @@ public final class Moves implements AutoCloseable {
     private static int fitting(int replication, List<Integer> brokers) throws CommandFailure {
         if (replication < 1 || replication > brokers.size()) {
             throw new CommandFailure(
-                    "the replicas do not fit the brokers: replication="
-                            + replication
-                            + ", brokers="
-                            + brokers
-                            + "; give a replication from 1 to "
-                            + brokers.size()
-                            + ", or more brokers");
+                    new Failure(
+                            "the replicas do not fit the brokers",
+                            "replication=" + replication + ", brokers=" + brokers,
+                            "give a replication from 1 to "
+                                    + brokers.size()
+                                    + ", or more brokers"));
         }
         return replication;
     }
@@ -159,7 +158,7 @@ public final class Moves implements AutoCloseable {
         if (takers.isEmpty()) {
             throw new CommandFailure(
                     CommandFailure.Kind.UNAVAILABLE,
-                    "no broker can take partitions; see varve cluster health");
+                    new Failure("no broker can take partitions", "see varve cluster health"));
         }
         return takers;
     }

@@ -10,6 +10,7 @@ import io.varve.broker.feature.rebuild.RebuildView.State;
 import io.varve.broker.http.AdminView.ClusterInfo;
 import io.varve.broker.http.AdminView.ClusterState;
 import io.varve.broker.http.AdminView.ShardState;
+import io.varve.recovery.Failure;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,12 +36,13 @@ public final class Shards {
                         .findFirst()
                         .orElseThrow(() ->
                                 new CommandFailure(
-                                        "no such shard: "
-                                                + shard
-                                                + "; varve cluster shards shows what there is"));
+                                        new Failure(
+                                                "no such shard: " + shard,
+                                                "varve cluster shards shows what there is")));
         if (state.brokers().stream().noneMatch(broker -> broker.nodeId() == to)) {
             throw new CommandFailure(
-                    "no such broker: " + to + "; varve cluster brokers shows what there is");
+                    new Failure(
+                            "no such broker: " + to, "varve cluster brokers shows what there is"));
         }
         if (!known.replicas().contains(to)) {
             throw new CommandFailure(
@@ -62,7 +64,10 @@ public final class Shards {
         }
         throw new CommandFailure(
                 CommandFailure.Kind.UNAVAILABLE,
-                "nobody leads the shard now: shard=" + shard + "; see varve cluster health");
+                new Failure(
+                        "nobody leads the shard now",
+                        "shard=" + shard,
+                        "see varve cluster health"));
     }
 
     /// What [#rebuild] would do. Changes nothing.
@@ -72,7 +77,9 @@ public final class Shards {
                 .find(rebuildPath(shard), Rebuild.class)
                 .orElseThrow(() ->
                         new CommandFailure(
-                                "a broker runs an older version that cannot rebuild a shard; upgrade all brokers first"));
+                                new Failure(
+                                        "a broker runs an older version that cannot rebuild a shard",
+                                        "upgrade all brokers first")));
     }
 
     /// Returns when the shard serves again.

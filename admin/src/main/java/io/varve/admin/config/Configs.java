@@ -7,6 +7,7 @@ import io.varve.admin.Nearest;
 import io.varve.broker.config.BrokerConfigs;
 import io.varve.broker.config.KeyReference;
 import io.varve.broker.config.TopicConfigs;
+import io.varve.recovery.Failure;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -205,16 +206,15 @@ public final class Configs {
                 && known.stream().noneMatch(each -> each.scope().equals(wanted))) {
             KeyReference other = known.getFirst();
             throw new CommandFailure(
-                    key
-                            + " is no setting of "
-                            + scope.text()
-                            + "; give --"
-                            + other.scope()
-                            + (other.defaultsFrom().isEmpty()
-                                    ? ""
-                                    : ", or use "
-                                            + other.defaultsFrom().getFirst()
-                                            + " for the cluster"));
+                    new Failure(
+                            key + " is no setting of " + scope.text(),
+                            "give --"
+                                    + other.scope()
+                                    + (other.defaultsFrom().isEmpty()
+                                            ? ""
+                                            : ", or use "
+                                                    + other.defaultsFrom().getFirst()
+                                                    + " for the cluster")));
         }
     }
 
@@ -226,10 +226,9 @@ public final class Configs {
             if (!running.contains(scope.name())) {
                 throw new CommandFailure(
                         CommandFailure.Kind.NOT_FOUND,
-                        "no such running broker: "
-                                + scope.name()
-                                + "; use one of "
-                                + String.join(", ", running));
+                        new Failure(
+                                "no such running broker: " + scope.name(),
+                                "use one of " + String.join(", ", running)));
             }
         }
     }
@@ -243,7 +242,7 @@ public final class Configs {
         if (ids.isEmpty()) {
             throw new CommandFailure(
                     CommandFailure.Kind.UNAVAILABLE,
-                    "the cluster names no broker; try again in a moment");
+                    new Failure("the cluster names no broker", "try again in a moment"));
         }
         return ids;
     }
@@ -258,11 +257,12 @@ public final class Configs {
                             || scope.kind() == ConfigScope.Kind.GROUP;
             throw e.getCause() instanceof AuthorizationException refusal
                     ? new CommandFailure(
-                            e.getMessage()
-                                    + "; it takes "
-                                    + right
-                                    + " on "
-                                    + (named ? scope.text() : "the cluster"),
+                            new Failure(
+                                    String.valueOf(e.getMessage()),
+                                    "it takes "
+                                            + right
+                                            + " on "
+                                            + (named ? scope.text() : "the cluster")),
                             refusal)
                     : e;
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.admin.export;
 
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.records.PartitionRange.Open;
 import java.util.List;
@@ -64,21 +65,17 @@ public record ExportCut(
     public void requireMeantBy(ExportCut wanted) throws RecoveryException {
         if (!clusterId.equals(wanted.clusterId) || !topicId.equals(wanted.topicId)) {
             throw new RecoveryException(
-                    "the destination has an export of another topic of this name: topic="
-                            + topic
-                            + "."
-                            + topicId
-                            + ", cluster="
-                            + clusterId
-                            + "; give that name to --topic, or delete the export");
+                    new Failure(
+                            "the destination has an export of another topic of this name",
+                            "topic=" + topic + "." + topicId + ", cluster=" + clusterId,
+                            "give that name to --topic, or delete the export"));
         }
         if (!asked.equals(wanted.asked) && !endsAs(wanted)) {
             throw new RecoveryException(
-                    "the destination has an export of another moment: topic="
-                            + topic
-                            + ", moment="
-                            + asked
-                            + "; repeat that command, or delete the export");
+                    new Failure(
+                            "the destination has an export of another moment",
+                            "topic=" + topic + ", moment=" + asked,
+                            "repeat that command, or delete the export"));
         }
     }
 }

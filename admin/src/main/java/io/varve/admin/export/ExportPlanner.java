@@ -8,6 +8,7 @@ import io.varve.manifest.partition.ManifestStore;
 import io.varve.manifest.partition.SegmentEntry;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.Finding;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.content.PartitionPlan;
@@ -90,11 +91,10 @@ public final class ExportPlanner {
             lost.addAll(lostOfAll);
             if (!lost.isEmpty() && !acceptLoss) {
                 throw new RecoveryException(
-                        "not everything of the topic is in the bucket: topic="
-                                + source.topic().name()
-                                + ", first="
-                                + lost.getFirst()
-                                + "; `varve bucket repair` may help, and --accept-loss exports the rest");
+                        new Failure(
+                                "not everything of the topic is in the bucket",
+                                "topic=" + source.topic().name() + ", first=" + lost.getFirst(),
+                                "`varve bucket repair` may help, and --accept-loss exports the rest"));
             }
             ExportCut cut =
                     new ExportCut(
@@ -125,9 +125,10 @@ public final class ExportPlanner {
             String name = source.topic().name();
             if (PackSection.isInternal(name)) {
                 throw new RecoveryException(
-                        "an internal topic cannot be exported: topic="
-                                + name
-                                + "; group offsets go with their topics");
+                        new Failure(
+                                "an internal topic cannot be exported",
+                                "topic=" + name,
+                                "group offsets go with their topics"));
             }
             if (!names.add(name)) {
                 throw new RecoveryException(
@@ -257,11 +258,13 @@ public final class ExportPlanner {
         }
         return joined.orElseThrow(() ->
                 new RecoveryException(
-                        "the bucket no longer has the state that the interrupted export began with: topic="
-                                + cut.topic()
-                                + ", begun="
-                                + Instant.ofEpochMilli(cut.plannedAtMs())
-                                + "; delete the export of this topic and begin again"));
+                        new Failure(
+                                "the bucket no longer has the state that the interrupted export began with",
+                                "topic="
+                                        + cut.topic()
+                                        + ", begun="
+                                        + Instant.ofEpochMilli(cut.plannedAtMs()),
+                                "delete the export of this topic and begin again")));
     }
 
     /// The topic at the first tick from a time on; empty when the bucket does not have it whole.

@@ -3,6 +3,7 @@ package io.varve.admin.export;
 
 import io.varve.admin.CommandFailure;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.records.CommittedRecords;
 import java.io.IOException;
@@ -96,9 +97,10 @@ final class KafkaExport {
         for (ExportTopic topic : topics) {
             if (topic.name().equals(ExportLog.TOPIC)) {
                 throw new CommandFailure(
-                        "the state of exports cannot be exported: topic="
-                                + ExportLog.TOPIC
-                                + "; name the topics without it");
+                        new Failure(
+                                "the state of exports cannot be exported",
+                                "topic=" + ExportLog.TOPIC,
+                                "name the topics without it"));
             }
             if (names.contains(topic.name())) {
                 TopicDescription there = target.describe(topic.name());
@@ -120,9 +122,10 @@ final class KafkaExport {
             ExportLog.Begun begun = log.of(there).begun();
             if (begun == null && used.contains(topic.name())) {
                 throw new CommandFailure(
-                        "the topic at the target has or had records that no export wrote: topic="
-                                + topic.name()
-                                + "; delete it there first. Nothing was changed");
+                        new Failure(
+                                "the topic at the target has or had records that no export wrote",
+                                "topic=" + topic.name(),
+                                "delete it there first. Nothing was changed"));
             }
             if (begun == null) {
                 requirePartitions(topic.cut(), there);
@@ -137,13 +140,15 @@ final class KafkaExport {
             throws CommandFailure {
         if (there.partitions().size() != cut.partitions().size()) {
             throw new CommandFailure(
-                    "the topic at the target has another number of partitions: topic="
-                            + cut.topic()
-                            + ", partitions="
-                            + there.partitions().size()
-                            + ", wanted="
-                            + cut.partitions().size()
-                            + "; delete it there first");
+                    new Failure(
+                            "the topic at the target has another number of partitions",
+                            "topic="
+                                    + cut.topic()
+                                    + ", partitions="
+                                    + there.partitions().size()
+                                    + ", wanted="
+                                    + cut.partitions().size(),
+                            "delete it there first"));
         }
     }
 
@@ -231,13 +236,15 @@ final class KafkaExport {
             List<Long> ends = endsOf(there, written);
             if (!ends.equals(written.records())) {
                 throw new CommandFailure(
-                        "the topic at the target has records that are not this export's: topic="
-                                + there.name()
-                                + ", ends="
-                                + ends
-                                + ", exported="
-                                + written.records()
-                                + "; stop its producers, delete it there and export again");
+                        new Failure(
+                                "the topic at the target has records that are not this export's",
+                                "topic="
+                                        + there.name()
+                                        + ", ends="
+                                        + ends
+                                        + ", exported="
+                                        + written.records(),
+                                "stop its producers, delete it there and export again"));
             }
             log.requireOwner(there);
             log.append(Map.of(ExportLog.keyOf(there), new ExportLog.State(null, written, null)));
@@ -251,13 +258,15 @@ final class KafkaExport {
         for (int i = 0; i < written.records().size(); i++) {
             if (i >= ends.size() || ends.get(i) < written.records().get(i)) {
                 throw new CommandFailure(
-                        "the target has lost records that it acknowledged: topic="
-                                + there.name()
-                                + ", ends="
-                                + ends
-                                + ", exported="
-                                + written.records()
-                                + "; delete the topic there and export again");
+                        new Failure(
+                                "the target has lost records that it acknowledged",
+                                "topic="
+                                        + there.name()
+                                        + ", ends="
+                                        + ends
+                                        + ", exported="
+                                        + written.records(),
+                                "delete the topic there and export again"));
             }
         }
         return ends;

@@ -2,6 +2,7 @@
 package io.varve.admin.export;
 
 import io.varve.admin.CommandFailure;
+import io.varve.recovery.Failure;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -90,11 +91,10 @@ final class KafkaTarget implements AutoCloseable {
         } catch (KafkaException e) {
             target.close();
             throw new CommandFailure(
-                    "cannot reach the cluster: --to="
-                            + address
-                            + ": "
-                            + e.getMessage()
-                            + "; is a broker running there, and does --to-config fit its listener?",
+                    new Failure(
+                            "cannot reach the cluster",
+                            "--to=" + address + ": " + e.getMessage(),
+                            "is a broker running there, and does --to-config fit its listener?"),
                     e);
         }
     }

@@ -2,6 +2,7 @@
 package io.varve.admin.export;
 
 import io.varve.admin.CommandFailure;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import java.io.IOException;
 import java.util.List;
@@ -60,9 +61,9 @@ final class Lanes {
                 case RuntimeException failure -> throw failure;
                 case OutOfMemoryError failure ->
                         throw new CommandFailure(
-                                "the export ran out of memory: "
-                                        + failure.getMessage()
-                                        + "; run it again with a larger heap, such as VARVE_JVM_OPTS=-Xmx2g",
+                                new Failure(
+                                        "the export ran out of memory: " + failure.getMessage(),
+                                        "run it again with a larger heap, such as VARVE_JVM_OPTS=-Xmx2g"),
                                 failure);
                 case null, default ->
                         throw new CommandFailure("the export failed: " + e.getCause(), e);

@@ -3,6 +3,7 @@ package io.varve.admin.export;
 
 import io.varve.admin.CommandFailure;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.records.CommittedRecords;
 import io.varve.recovery.tables.Column;
@@ -243,9 +244,10 @@ final class ParquetExport {
                 String topic = name.matches() ? topics.get(name.group(1)) : null;
                 if (topic == null) {
                     throw new CommandFailure(
-                            "the folder has a Parquet file that is not of this export: file="
-                                    + file
-                                    + "; name an empty folder");
+                            new Failure(
+                                    "the folder has a Parquet file that is not of this export",
+                                    "file=" + file,
+                                    "name an empty folder"));
                 }
                 parts.add(
                         new Part(

@@ -4,6 +4,7 @@ package io.varve.admin.export;
 import io.varve.admin.CommandFailure;
 import io.varve.manifest.batch.BatchHeader;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.records.CommittedRecords;
 import java.io.IOException;
@@ -283,10 +284,9 @@ final class PartitionCopy {
 
     private CommandFailure foreign(String fact) {
         return new CommandFailure(
-                "the topic at the target has records that are not this export's, or has lost some: partition="
-                        + partition
-                        + ": "
-                        + fact
-                        + "; stop its producers, delete it there and export again");
+                new Failure(
+                        "the topic at the target has records that are not this export's, or has lost some",
+                        "partition=" + partition + ": " + fact,
+                        "stop its producers, delete it there and export again"));
     }
 }

@@ -4,6 +4,7 @@ package io.varve.admin.groups;
 import io.varve.admin.Cluster;
 import io.varve.admin.CommandFailure;
 import io.varve.admin.groups.Membership.Member;
+import io.varve.recovery.Failure;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -56,7 +57,10 @@ record GroupMembers(Cluster cluster, Admin admin) {
                     return Optional.of(classic(name)); // with another protocol, as Connect's
                 } else if (e.getCause() instanceof GroupAuthorizationException) {
                     throw new CommandFailure(
-                            what(name) + ": not allowed; it takes Describe on that group", e);
+                            new Failure(
+                                    what(name) + ": not allowed",
+                                    "it takes Describe on that group"),
+                            e);
                 } else if (!(e.getCause() instanceof GroupIdNotFoundException)) {
                     throw e;
                 }

@@ -6,6 +6,7 @@ import io.varve.admin.CommandFailure;
 import io.varve.admin.groups.PastPositions.Present;
 import io.varve.broker.feature.point.RestorePointRoutes;
 import io.varve.broker.http.Forms;
+import io.varve.recovery.Failure;
 import io.varve.recovery.history.PastOffsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -105,9 +106,9 @@ public final class GroupSeeks {
         });
         if (moves.isEmpty()) {
             throw new CommandFailure(
-                    "group "
-                            + group
-                            + " has no offset there that could be shifted; give an offset or a time");
+                    new Failure(
+                            "group " + group + " has no offset there that could be shifted",
+                            "give an offset or a time"));
         }
         return new SeekPlan(group, moves, members.filter(Membership::active).isPresent(), notes);
     }
@@ -120,7 +121,7 @@ public final class GroupSeeks {
         if (active && members.get().sharesRecords()) {
             throw new CommandFailure(
                     CommandFailure.Kind.CONFLICT,
-                    what + ": the share group has members; stop them first");
+                    new Failure(what + ": the share group has members", "stop them first"));
         }
         Map<TopicPartition, Long> wanted = new HashMap<>();
         plan.partitions().forEach(move -> wanted.put(move.place(), move.offset()));
@@ -135,7 +136,8 @@ public final class GroupSeeks {
                     && !topic.authorizedOperations().contains(AclOperation.READ)) {
                 throw new CommandFailure(
                         CommandFailure.Kind.DENIED,
-                        what + ": not allowed; it takes Read on topic " + topic.name());
+                        new Failure(
+                                what + ": not allowed", "it takes Read on topic " + topic.name()));
             }
         }
         requireUnchanged(
@@ -173,13 +175,16 @@ public final class GroupSeeks {
             if (e.getCause() instanceof ClusterAuthorizationException) {
                 throw new CommandFailure(
                         CommandFailure.Kind.DENIED,
-                        what
-                                + ": it has members, and removing them takes Alter on the cluster; stop them first");
+                        new Failure(
+                                what
+                                        + ": it has members, and removing them takes Alter on the cluster",
+                                "stop them first"));
             } else if (e.getCause() instanceof UnknownMemberIdException) {
                 throw new CommandFailure(
                         CommandFailure.Kind.CONFLICT,
-                        what
-                                + ": it has members, and its coordinator cannot remove them; stop them first");
+                        new Failure(
+                                what + ": it has members, and its coordinator cannot remove them",
+                                "stop them first"));
             }
             throw e;
         }
@@ -260,13 +265,14 @@ public final class GroupSeeks {
                         .toList();
         if (past.isEmpty()) {
             throw new CommandFailure(
-                    "group "
-                            + asOf.past().group()
-                            + " had no offsets"
-                            + (topics.isEmpty() ? "" : " in " + topics)
-                            + " at "
-                            + asOf.then()
-                            + "; `varve recover list` shows when groups were reset or deleted");
+                    new Failure(
+                            "group "
+                                    + asOf.past().group()
+                                    + " had no offsets"
+                                    + (topics.isEmpty() ? "" : " in " + topics)
+                                    + " at "
+                                    + asOf.then(),
+                            "`varve recover list` shows when groups were reset or deleted"));
         }
         return past;
     }
@@ -293,11 +299,13 @@ public final class GroupSeeks {
                                         + " then: it stays as it is"));
         if (positions.offsets().isEmpty()) {
             throw new CommandFailure(
-                    "no offset that group "
-                            + asOf.past().group()
-                            + " had at "
-                            + asOf.then()
-                            + " can be set; nothing was changed");
+                    new Failure(
+                            "no offset that group "
+                                    + asOf.past().group()
+                                    + " had at "
+                                    + asOf.then()
+                                    + " can be set",
+                            "nothing was changed"));
         }
         return positions.offsets();
     }

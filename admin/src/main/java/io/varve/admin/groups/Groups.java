@@ -4,6 +4,7 @@ package io.varve.admin.groups;
 import io.varve.admin.Cluster;
 import io.varve.admin.CommandFailure;
 import io.varve.admin.Nearest;
+import io.varve.recovery.Failure;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,10 @@ public record Groups(Cluster cluster, Admin admin) {
                 cluster.ask("cannot delete group " + name, deletions.get(name));
             } catch (CommandFailure e) {
                 throw e.getCause() instanceof GroupNotEmptyException
-                        ? new CommandFailure(e.getMessage() + "; stop its members first", e)
+                        ? new CommandFailure(
+                                new Failure(
+                                        String.valueOf(e.getMessage()), "stop its members first"),
+                                e)
                         : e;
             }
         }

@@ -2,6 +2,7 @@
 package io.varve.admin.groups;
 
 import io.varve.admin.CommandFailure;
+import io.varve.recovery.Failure;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,9 +25,9 @@ record PartitionChoice(Map<String, Set<Integer>> topics) {
             for (String number : parts.length == 1 ? new String[0] : parts[1].split(",", -1)) {
                 if (!number.strip().matches("[0-9]{1,9}")) {
                     throw new CommandFailure(
-                            "not a topic with partitions: "
-                                    + text
-                                    + "; write orders, or orders:0,3");
+                            new Failure(
+                                    "not a topic with partitions: " + text,
+                                    "write orders, or orders:0,3"));
                 }
                 partitions.add(Integer.parseInt(number.strip()));
             }

@@ -4,6 +4,7 @@ package io.varve.admin.inside;
 import io.varve.admin.CommandFailure;
 import io.varve.broker.http.HttpUser;
 import io.varve.broker.http.InnerCalls;
+import io.varve.recovery.Failure;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.Semaphore;
@@ -35,9 +36,10 @@ public final class InnerClusters {
         if (!turns.tryAcquire(TURN_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
             throw new CommandFailure(
                     CommandFailure.Kind.UNAVAILABLE,
-                    "the console of this broker is busy: requests="
-                            + OPEN_MAX
-                            + "; try again, or use another broker");
+                    new Failure(
+                            "the console of this broker is busy",
+                            "requests=" + OPEN_MAX,
+                            "try again, or use another broker"));
         }
         return new InnerCluster(calls, user, throttles, clock, turns::release);
     }

@@ -10,6 +10,7 @@ import io.varve.admin.cluster.Attempt;
 import io.varve.broker.feature.link.LinkRoutes;
 import io.varve.broker.feature.link.LinkStatus;
 import io.varve.manifest.whole.Json;
+import io.varve.recovery.Failure;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +33,9 @@ public final class Links {
                 .orElseThrow(() ->
                         new CommandFailure(
                                 CommandFailure.Kind.CONFLICT,
-                                "the broker is of a version without links; upgrade all brokers"));
+                                new Failure(
+                                        "the broker is of a version without links",
+                                        "upgrade all brokers")));
     }
 
     public LinkStatus status(String name) throws CommandFailure {
@@ -79,13 +82,13 @@ public final class Links {
             if (topic.state() != LinkStatus.State.promoting) {
                 throw new CommandFailure(
                         CommandFailure.Kind.CONFLICT,
-                        "not promoted: topic "
-                                + topic.topic()
-                                + " is "
-                                + topic.state()
-                                + " now; see `varve link status "
-                                + link.name()
-                                + "`");
+                        new Failure(
+                                "not promoted: topic "
+                                        + topic.topic()
+                                        + " is "
+                                        + topic.state()
+                                        + " now",
+                                "see `varve link status " + link.name() + "`"));
             }
         }
         if (topics == null ? link.state() == LinkStatus.State.promoted : left.isEmpty()) {

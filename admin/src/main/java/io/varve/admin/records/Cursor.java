@@ -2,6 +2,7 @@
 package io.varve.admin.records;
 
 import io.varve.admin.CommandFailure;
+import io.varve.recovery.Failure;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -83,7 +84,9 @@ record Cursor(Uuid topicId, RecordPage.Totals totals, List<Range> ranges) {
                 | ArithmeticException
                 | IndexOutOfBoundsException _) {
             throw new CommandFailure(
-                    "next is damaged, or belongs to another query; send it whole, with the parameters of the request that gave it");
+                    new Failure(
+                            "next is damaged, or belongs to another query",
+                            "send it whole, with the parameters of the request that gave it"));
         }
     }
 }

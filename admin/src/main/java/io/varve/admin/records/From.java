@@ -2,6 +2,7 @@
 package io.varve.admin.records;
 
 import io.varve.admin.CommandFailure;
+import io.varve.recovery.Failure;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.Locale;
@@ -54,9 +55,10 @@ public sealed interface From {
                             .toEpochMilli());
         } catch (DateTimeParseException | ArithmeticException _) {
             throw new CommandFailure(
-                    "not a position: from="
-                            + text
-                            + "; give an offset, a time such as 2026-01-31 12:00 (UTC), newest, oldest or live");
+                    new Failure(
+                            "not a position",
+                            "from=" + text,
+                            "give an offset, a time such as 2026-01-31 12:00 (UTC), newest, oldest or live"));
         }
     }
 }

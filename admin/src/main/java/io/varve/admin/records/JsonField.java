@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import io.varve.admin.CommandFailure;
+import io.varve.recovery.Failure;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
@@ -73,9 +74,9 @@ final class JsonField {
                 || !condition.matches()
                 || (condition.group(2) != null && condition.group(2).matches("(?s)[=<>~].*"))) {
             throw new CommandFailure(
-                    "not a search for a JSON field: "
-                            + search
-                            + "; write it like customer.id = 42 or items[*].name ~ lamp, with one of = != < <= > >= ~");
+                    new Failure(
+                            "not a search for a JSON field: " + search,
+                            "write it like customer.id = 42 or items[*].name ~ lamp, with one of = != < <= > >= ~"));
         }
         return new JsonField(
                 path,

@@ -4,6 +4,7 @@ package io.varve.admin.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.varve.admin.CommandFailure;
+import io.varve.recovery.Failure;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.UUID;
@@ -42,7 +43,9 @@ final class LongCursors {
         if (cursor == null) {
             throw new CommandFailure(
                     CommandFailure.Kind.CONFLICT,
-                    "this broker no longer knows where the read stood; start again, or read one partition at a time");
+                    new Failure(
+                            "this broker no longer knows where the read stood",
+                            "start again, or read one partition at a time"));
         }
         return cursor;
     }

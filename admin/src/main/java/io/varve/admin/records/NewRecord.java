@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.varve.admin.CommandFailure;
 import io.varve.admin.KafkaRequests;
+import io.varve.recovery.Failure;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -54,8 +55,10 @@ public record NewRecord(
         if ((valueBytes == null) != Boolean.TRUE.equals(tombstone)) {
             throw new CommandFailure(
                     valueBytes == null
-                            ? "the record has no value; give one, or tombstone=true"
-                            : "a tombstone has no value; remove the value, or the tombstone");
+                            ? new Failure("the record has no value", "give one, or tombstone=true")
+                            : new Failure(
+                                    "a tombstone has no value",
+                                    "remove the value, or the tombstone"));
         }
         MemoryRecords batch =
                 MemoryRecords.withRecords(
@@ -121,18 +124,17 @@ public record NewRecord(
     private static CommandFailure unknownOutcome(int partition, String why) {
         return new CommandFailure(
                 CommandFailure.Kind.UNAVAILABLE,
-                "the record may or may not be written: "
-                        + why
-                        + "; look at partition "
-                        + partition
-                        + " before you send it again");
+                new Failure(
+                        "the record may or may not be written: " + why,
+                        "look at partition " + partition + " before you send it again"));
     }
 
     private Header[] kafkaHeaders() throws CommandFailure {
         List<Header> all = new ArrayList<>();
         for (NewHeader header : Objects.requireNonNullElse(headers, List.<NewHeader>of())) {
             if (header == null || header.key() == null || header.key().isEmpty()) {
-                throw new CommandFailure("a header has no key; give each one a name");
+                throw new CommandFailure(
+                        new Failure("a header has no key", "give each one a name"));
             }
             var _ = bytes("a header", header.key(), null);
             all.add(new RecordHeader(header.key(), bytes("a header", header.value(), null)));
@@ -144,7 +146,8 @@ public record NewRecord(
             String field, @Nullable String text, @Nullable String base64) throws CommandFailure {
         if (text != null && base64 != null) {
             throw new CommandFailure(
-                    "both " + field + " and " + field + "Base64 are given; give one");
+                    new Failure(
+                            "both " + field + " and " + field + "Base64 are given", "give one"));
         } else if (text != null && !UTF_8.newEncoder().canEncode(text)) {
             throw new CommandFailure(
                     field + " has half of a surrogate pair, which UTF-8 cannot hold");

@@ -2,6 +2,7 @@
 package io.varve.admin.records;
 
 import io.varve.admin.CommandFailure;
+import io.varve.recovery.Failure;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
@@ -81,7 +82,9 @@ record PartitionScan(
         }
         throw new CommandFailure(
                 CommandFailure.Kind.UNAVAILABLE,
-                "this broker is busy with other reads, or your quota is used up; try again later");
+                new Failure(
+                        "this broker is busy with other reads, or your quota is used up",
+                        "try again later"));
     }
 
     /// @return what is left of the range; null when the receiver wants no more
@@ -103,11 +106,10 @@ record PartitionScan(
         } else if (fetched.outOfRange()) {
             throw new CommandFailure(
                     CommandFailure.Kind.CONFLICT,
-                    "records were deleted before they were read: partition="
-                            + partition
-                            + ", offset="
-                            + range.from()
-                            + "; start again, from a later offset or time");
+                    new Failure(
+                            "records were deleted before they were read",
+                            "partition=" + partition + ", offset=" + range.from(),
+                            "start again, from a later offset or time"));
         }
         isolation.learn(fetched);
         try (var records = new FetchedRecords(fetched, range.from(), range.to(), uncommitted)) {

@@ -2,6 +2,7 @@
 package io.varve.admin.records;
 
 import io.varve.admin.CommandFailure;
+import io.varve.recovery.Failure;
 
 /// Checks the number of a partition that a user chose. Stateless.
 public final class Partitions {
@@ -12,12 +13,10 @@ public final class Partitions {
         if (partition < 0 || partition >= count) {
             throw new CommandFailure(
                     CommandFailure.Kind.NOT_FOUND,
-                    "no such partition: topic="
-                            + topic
-                            + ", partition="
-                            + partition
-                            + "; give one from 0 to "
-                            + (count - 1));
+                    new Failure(
+                            "no such partition",
+                            "topic=" + topic + ", partition=" + partition,
+                            "give one from 0 to " + (count - 1)));
         }
     }
 }

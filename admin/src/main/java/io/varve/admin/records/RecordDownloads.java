@@ -3,6 +3,7 @@ package io.varve.admin.records;
 
 import io.varve.admin.CommandFailure;
 import io.varve.admin.KafkaRequests;
+import io.varve.recovery.Failure;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -60,7 +61,9 @@ public final class RecordDownloads {
             throws CommandFailure, InterruptedException {
         if (query.from() instanceof From.Live) {
             throw new CommandFailure(
-                    "a live read has no end to download; give from=oldest, an offset or a time");
+                    new Failure(
+                            "a live read has no end to download",
+                            "give from=oldest, an offset or a time"));
         }
         var leaders = new TopicLeaders(requests, clock, query.topic());
         var finder = new Ranges(leaders, query);
@@ -101,7 +104,8 @@ public final class RecordDownloads {
         String place = ": partition=" + record.partition() + ", offset=" + record.offset();
         if (record.problem() != null) {
             throw new CommandFailure(
-                    CommandFailure.Kind.CONFLICT, record.problem() + place + "; use varve consume");
+                    CommandFailure.Kind.CONFLICT,
+                    new Failure(record.problem() + place, "use varve consume"));
         } else if ((key ? record.key() : record.value()) == null) {
             throw new CommandFailure(
                     CommandFailure.Kind.NOT_FOUND,
@@ -142,7 +146,9 @@ public final class RecordDownloads {
         if (!places.tryAcquire(PLACE_LIMIT_MS, TimeUnit.MILLISECONDS)) {
             throw new CommandFailure(
                     CommandFailure.Kind.UNAVAILABLE,
-                    "this broker is busy with other downloads; try again later, or use varve consume");
+                    new Failure(
+                            "this broker is busy with other downloads",
+                            "try again later, or use varve consume"));
         }
     }
 

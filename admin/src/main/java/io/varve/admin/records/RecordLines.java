@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.admin.CommandFailure;
 import io.varve.admin.Steering;
+import io.varve.recovery.Failure;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
@@ -57,13 +58,15 @@ final class RecordLines {
         if (problem != null) {
             throw new CommandFailure(
                     CommandFailure.Kind.CONFLICT,
-                    "cannot give a record: partition="
-                            + partition
-                            + ", offset="
-                            + record.offset()
-                            + ": "
-                            + problem
-                            + "; use varve consume");
+                    new Failure(
+                            "cannot give a record",
+                            "partition="
+                                    + partition
+                                    + ", offset="
+                                    + record.offset()
+                                    + ": "
+                                    + problem,
+                            "use varve consume"));
         }
         Header[] headers =
                 record.headers()

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import io.varve.admin.CommandFailure;
+import io.varve.recovery.Failure;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,9 @@ public final class Search {
     public static Search of(In in, String text) throws CommandFailure {
         if (text.isEmpty() || text.length() > CHARS_MAX) {
             throw new CommandFailure(
-                    "the search has " + text.length() + " characters; give 1 to " + CHARS_MAX);
+                    new Failure(
+                            "the search has " + text.length() + " characters",
+                            "give 1 to " + CHARS_MAX));
         }
         return new Search(
                 in + " " + text,

@@ -4,6 +4,7 @@ package io.varve.admin.records;
 import io.varve.admin.CommandFailure;
 import io.varve.admin.KafkaRequests;
 import io.varve.manifest.batch.Batches;
+import io.varve.recovery.Failure;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.Collection;
@@ -80,9 +81,9 @@ final class TopicLeaders {
         if (throttledMs > THROTTLE_MS_MAX) {
             throw new CommandFailure(
                     CommandFailure.Kind.UNAVAILABLE,
-                    "your quota is used up; try again in "
-                            + Math.ceilDiv(throttledMs, 1_000)
-                            + " s");
+                    new Failure(
+                            "your quota is used up",
+                            "try again in " + Math.ceilDiv(throttledMs, 1_000) + " s"));
         }
         find();
     }
@@ -124,7 +125,7 @@ final class TopicLeaders {
         if (!topicId.equals(id)) {
             throw new CommandFailure(
                     CommandFailure.Kind.CONFLICT,
-                    "another topic has the name " + topic + " by now; start again");
+                    new Failure("another topic has the name " + topic + " by now", "start again"));
         }
     }
 
@@ -156,13 +157,14 @@ final class TopicLeaders {
     CommandFailure unavailable(int partition) {
         return new CommandFailure(
                 CommandFailure.Kind.UNAVAILABLE,
-                "no answer from partition "
-                        + partition
-                        + " of "
-                        + topic
-                        + ": "
-                        + trouble(partition).orElse("its records do not arrive")
-                        + "; try again in a moment");
+                new Failure(
+                        "no answer from partition "
+                                + partition
+                                + " of "
+                                + topic
+                                + ": "
+                                + trouble(partition).orElse("its records do not arrive"),
+                        "try again in a moment"));
     }
 
     /// ListOffsets.

@@ -4,6 +4,7 @@ package io.varve.admin.recovery;
 import io.varve.manifest.metadata.ClusterSettings;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.restore.LivingBrokers;
 import io.varve.recovery.restore.RecoveryOptions;
@@ -52,7 +53,9 @@ public record ClusterReview(
             if (!factsOf(PlanView.of(store.url(), RecoveryPlanner.plan(store, options)), force)
                     .equals(facts)) {
                 throw new RecoveryException(
-                        "nothing was restored, because the bucket has changed since the plan was made; plan again");
+                        new Failure(
+                                "nothing was restored, because the bucket has changed since the plan was made",
+                                "plan again"));
             }
             options = force ? options.withForce() : options;
             var restore =

@@ -14,6 +14,7 @@ import io.varve.manifest.generation.ClusterFiles;
 import io.varve.manifest.generation.ClusterIdentity;
 import io.varve.manifest.hold.TopicHold;
 import io.varve.objectstore.ObjectStore;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.retention.RetentionForecast;
 import io.varve.recovery.topic.RestoredTopic;
@@ -44,7 +45,7 @@ public final class CommandWork implements TopicWork, AutoCloseable {
     private static final String WRITER = "varve recover run";
 
     private final Buckets buckets;
-    private final TopicRecovery.Target cluster;
+    private final TopicRun cluster;
     private final TopicRequest request;
     private final Consumer<String> progress;
     private final boolean borrows;
@@ -58,7 +59,7 @@ public final class CommandWork implements TopicWork, AutoCloseable {
     /// @param borrows otherwise the records are copied
     CommandWork(
             Buckets buckets,
-            TopicRecovery.Target cluster,
+            TopicRun cluster,
             TopicRequest request,
             Consumer<String> progress,
             boolean borrows,
@@ -83,7 +84,7 @@ public final class CommandWork implements TopicWork, AutoCloseable {
                             : TopicRestorePlan.across(buckets.source(), buckets.target(), request);
             TopicRestoreJob planned =
                     new TopicRestoreJob(
-                            cluster.run(),
+                            cluster.name(),
                             plan,
                             buckets.source(),
                             cluster.info().generation(),
@@ -97,9 +98,10 @@ public final class CommandWork implements TopicWork, AutoCloseable {
             if (!held.isEmpty()
                     && retention.filter(state -> state.olderBrokers().isEmpty()).isEmpty()) {
                 throw new CommandFailure(
-                        "retention would delete restored records at once, and brokers of an earlier version cannot hold it: topics="
-                                + held
-                                + "; upgrade all brokers of the running cluster first");
+                        new Failure(
+                                "retention would delete restored records at once, and brokers of an earlier version cannot hold it",
+                                "topics=" + held,
+                                "upgrade all brokers of the running cluster first"));
             }
             tell(planned.trial(), true);
             job = planned;
@@ -114,13 +116,15 @@ public final class CommandWork implements TopicWork, AutoCloseable {
                 ClusterFiles.identity(buckets.target()).map(ClusterIdentity::clusterId);
         if (!found.equals(Optional.of(cluster.info().clusterId()))) {
             throw new CommandFailure(
-                    "bucket of another cluster than the one that runs: bucket="
-                            + buckets.target().url()
-                            + ", clusterId="
-                            + found.orElse("none")
-                            + ", running="
-                            + cluster.info().clusterId()
-                            + "; give --target-bucket");
+                    new Failure(
+                            "bucket of another cluster than the one that runs",
+                            "bucket="
+                                    + buckets.target().url()
+                                    + ", clusterId="
+                                    + found.orElse("none")
+                                    + ", running="
+                                    + cluster.info().clusterId(),
+                            "give --target-bucket"));
         }
     }
 

@@ -6,6 +6,7 @@ import io.varve.admin.CommandFailure;
 import io.varve.admin.groups.GroupSeeks;
 import io.varve.admin.groups.SeekPlan;
 import io.varve.admin.groups.SeekTarget;
+import io.varve.recovery.Failure;
 import io.varve.recovery.history.PastOffsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -49,11 +50,9 @@ public final class GroupRestore {
             throws CommandFailure {
         if (groups.isEmpty() || groups.size() > GROUPS_MAX) {
             throw new CommandFailure(
-                    "cannot plan for "
-                            + groups.size()
-                            + " groups; choose 1 to "
-                            + GROUPS_MAX
-                            + " at a time");
+                    new Failure(
+                            "cannot plan for " + groups.size() + " groups",
+                            "choose 1 to " + GROUPS_MAX + " at a time"));
         }
         List<Planned> planned = new ArrayList<>();
         List<Unchanged> leftOut = new ArrayList<>();

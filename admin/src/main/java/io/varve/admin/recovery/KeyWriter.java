@@ -3,6 +3,7 @@ package io.varve.admin.recovery;
 
 import io.varve.admin.CommandFailure;
 import io.varve.broker.security.Causes;
+import io.varve.recovery.Failure;
 import io.varve.recovery.undo.KeyRepair;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -168,9 +169,10 @@ final class KeyWriter {
                 failures = 0;
             } else if (++failures > TRIES_MAX) {
                 throw new CommandFailure(
-                        "clients keep writing a key that is to get another value: partition="
-                                + partition
-                                + "; run it again");
+                        new Failure(
+                                "clients keep writing a key that is to get another value",
+                                "partition=" + partition,
+                                "run it again"));
             } else {
                 keysAtOnce = Math.max(1, keys.size() / 4);
             }
@@ -284,11 +286,10 @@ final class KeyWriter {
                 movedNs = System.nanoTime();
             } else if (System.nanoTime() - movedNs > PATIENCE.toNanos()) {
                 throw new CommandFailure(
-                        "a transaction stays open, or the leader does not answer: partition="
-                                + partition
-                                + ", offset="
-                                + position
-                                + "; run it again");
+                        new Failure(
+                                "a transaction stays open, or the leader does not answer",
+                                "partition=" + partition + ", offset=" + position,
+                                "run it again"));
             }
         }
     }

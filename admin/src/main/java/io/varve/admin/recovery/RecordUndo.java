@@ -10,6 +10,7 @@ import io.varve.broker.security.Causes;
 import io.varve.manifest.metadata.HiddenStretch;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.undo.KeyRepair;
 import java.time.Instant;
@@ -80,9 +81,11 @@ public final class RecordUndo {
         }
         if (topic == null) {
             throw new CommandFailure(
-                    "this event is of several topics; name those that you mean: varve recover run --topic NAME --at "
-                            + event.wayBack()
-                            + " --in-place --keep-later");
+                    new Failure(
+                            "this event is of several topics",
+                            "name those that you mean: varve recover run --topic NAME --at "
+                                    + event.wayBack()
+                                    + " --in-place --keep-later"));
         }
         UndoRequest.When before =
                 event.cut() != null
@@ -187,14 +190,13 @@ public final class RecordUndo {
             return written;
         } catch (KafkaException e) {
             throw new CommandFailure(
-                    "not all keys were written: topic="
-                            + topic
-                            + ", "
-                            + Causes.of(e)
-                            + "; it takes Read and Write on the topic, and Write on the transactional id "
-                            + KeyWriter.Clients.TRANSACTIONAL_ID
-                            + topic
-                            + ". Run it again, it goes on where it was",
+                    new Failure(
+                            "not all keys were written",
+                            "topic=" + topic + ", " + Causes.of(e),
+                            "it takes Read and Write on the topic, and Write on the transactional id "
+                                    + KeyWriter.Clients.TRANSACTIONAL_ID
+                                    + topic
+                                    + ". Run it again, it goes on where it was"),
                     e);
         } finally {
             if (clients != null) {
@@ -204,7 +206,6 @@ public final class RecordUndo {
     }
 
     private UndoReport ask(String path) throws CommandFailure {
-        return TopicWork.ByBroker.ask(
-                cluster.brokers().getFirst(), path, request, UndoReport.class);
+        return cluster.brokers().getFirst().post(path, request, UndoReport.class);
     }
 }

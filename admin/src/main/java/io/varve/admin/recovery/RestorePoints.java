@@ -11,6 +11,7 @@ import io.varve.manifest.hold.RestorePoint;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.TimeText;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.point.PointDetails;
 import io.varve.recovery.point.PointSummary;
@@ -42,11 +43,9 @@ public final class RestorePoints {
                 .filter(Duration::isPositive)
                 .orElseThrow(() ->
                         new CommandFailure(
-                                "not a length of time: "
-                                        + option
-                                        + "="
-                                        + text
-                                        + "; write 90m, 12h, 30d, 2w or never"));
+                                new Failure(
+                                        "not a length of time: " + option + "=" + text,
+                                        "write 90m, 12h, 30d, 2w or never")));
     }
 
     /// Without a broker.

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.admin.recovery;
 
-import io.varve.admin.BrokerApi;
 import io.varve.admin.Cluster;
 import io.varve.admin.CommandFailure;
 import io.varve.broker.feature.restore.RestoreReview;
 import io.varve.broker.feature.restore.ReviewedRestoreRoutes;
 import io.varve.broker.feature.restore.TopicRestoreView;
-import io.varve.broker.http.AdminView;
+import io.varve.recovery.Failure;
 import io.varve.recovery.topic.TopicRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,14 +63,10 @@ public final class ReviewedRestore {
     /// Changes nothing but the bucket's age: it flushes first.
     public Plan plan(TopicRequest request) throws CommandFailure {
         List<String> warnings = new ArrayList<>();
-        List<BrokerApi> brokers = cluster.brokers();
-        new RestoreSteps(cluster, warnings::add).flush(brokers, request);
+        TopicRun run = new TopicRun(cluster, "review", warnings::add);
+        run.flush(request);
         RestoreReview review =
-                TopicWork.ByBroker.ask(
-                        brokers.getFirst(),
-                        ReviewedRestoreRoutes.REVIEW_PATH,
-                        request,
-                        RestoreReview.class);
+                run.broker().post(ReviewedRestoreRoutes.REVIEW_PATH, request, RestoreReview.class);
         return new Plan(review, new GroupCommits(cluster).withMembers(groupsOf(review)), warnings);
     }
 
@@ -83,37 +78,38 @@ public final class ReviewedRestore {
     ///   [#unfinished] then lists the restore
     public TopicsRestored run(Approved plan, Consumer<Step> progress) throws CommandFailure {
         TopicRequest request = plan.request();
-        RestoreSteps steps = new RestoreSteps(cluster, _ -> {});
-        TopicRecovery.Target target = target(UUID.randomUUID().toString().replace("-", ""));
-        progress.accept(Step.FLUSH);
-
         List<String> warnings = new ArrayList<>();
-        new RestoreSteps(cluster, warnings::add).flush(cluster.brokers(), request);
+        TopicRun run =
+                new TopicRun(cluster, UUID.randomUUID().toString().replace("-", ""), warnings::add);
+        progress.accept(Step.FLUSH);
+        run.flush(request);
         if (plan.flushed() && !warnings.isEmpty()) {
             throw new CommandFailure(
                     CommandFailure.Kind.CONFLICT,
-                    "nothing was restored, because " + warnings.getFirst() + "; plan again");
+                    new Failure(
+                            "nothing was restored, because " + warnings.getFirst(), "plan again"));
         }
         progress.accept(Step.RESTORE);
         TopicRestoreView.Outcome outcome =
-                TopicWork.ByBroker.ask(
-                        target.broker(),
-                        ReviewedRestoreRoutes.RUN_PATH
-                                + "?run="
-                                + target.run()
-                                + "&fingerprint="
-                                + plan.fingerprint(),
-                        request,
-                        TopicRestoreView.Outcome.class);
+                run.broker()
+                        .post(
+                                ReviewedRestoreRoutes.RUN_PATH
+                                        + "?run="
+                                        + run.name()
+                                        + "&fingerprint="
+                                        + plan.fingerprint(),
+                                request,
+                                TopicRestoreView.Outcome.class);
         progress.accept(Step.GROUPS);
         try {
-            return steps.finish(target, outcome);
+            return run.finish(outcome);
         } catch (CommandFailure e) {
             throw new CommandFailure(
                     CommandFailure.Kind.UNAVAILABLE,
-                    "the topics are open, but the restore is not finished: "
-                            + e.getMessage()
-                            + "; continue it");
+                    new Failure(
+                            "the topics are open, but the restore is not finished: "
+                                    + e.getMessage(),
+                            "continue it"));
         }
     }
 
@@ -132,16 +128,14 @@ public final class ReviewedRestore {
 
     /// Sets the offsets of all groups of an unfinished restore.
     public TopicsRestored proceed(String run) throws CommandFailure {
-        TopicRestoreView.Outcome outcome = outcome(run);
-        return new RestoreSteps(cluster, _ -> {}).finish(target(run), outcome);
+        return new TopicRun(cluster, run, _ -> {}).finish(outcome(run));
     }
 
     /// Forgets an unfinished restore. Its topics stay, and its groups keep the offsets that they
     /// have.
     public void dismiss(String run) throws CommandFailure {
         var _ = outcome(run);
-        TopicRecovery.Target target = target(run);
-        target.broker().post(target.path() + "/finish");
+        new TopicRun(cluster, run, _ -> {}).forget();
     }
 
     private TopicRestoreView.Outcome outcome(String run) throws CommandFailure {
@@ -149,9 +143,10 @@ public final class ReviewedRestore {
                 .orElseThrow(() ->
                         new CommandFailure(
                                 CommandFailure.Kind.NOT_FOUND,
-                                "no such unfinished restore: run="
-                                        + run
-                                        + "; it was finished, or is older than an hour"));
+                                new Failure(
+                                        "no such unfinished restore",
+                                        "run=" + run,
+                                        "it was finished, or is older than an hour")));
     }
 
     private Map<String, TopicRestoreView.Outcome> outcomes() throws CommandFailure {
@@ -159,11 +154,5 @@ public final class ReviewedRestore {
                 .getFirst()
                 .get(ReviewedRestoreRoutes.PATH, ReviewedRestoreRoutes.Unfinished.class)
                 .runs();
-    }
-
-    private TopicRecovery.Target target(String run) throws CommandFailure {
-        BrokerApi broker = cluster.brokers().getFirst();
-        return new TopicRecovery.Target(
-                broker, broker.get("/api/v1/cluster", AdminView.ClusterInfo.class), run, true);
     }
 }

@@ -6,6 +6,7 @@ import io.varve.admin.CommandFailure;
 import io.varve.admin.config.ConfigScope;
 import io.varve.admin.config.Configs;
 import io.varve.admin.topics.TopicSettings;
+import io.varve.recovery.Failure;
 import io.varve.recovery.history.Event;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,8 +91,9 @@ public final class SettingUndo {
         if (!Objects.equals(own(plan.scope(), plan.key()), plan.now())) {
             throw new CommandFailure(
                     CommandFailure.Kind.CONFLICT,
-                    plan.key()
-                            + " has changed since the plan; nothing was changed, make a new plan");
+                    new Failure(
+                            plan.key() + " has changed since the plan",
+                            "nothing was changed, make a new plan"));
         }
         alter(plan.scope(), plan.key(), plan.back(), false);
     }

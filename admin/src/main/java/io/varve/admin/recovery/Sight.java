@@ -4,6 +4,7 @@ package io.varve.admin.recovery;
 import io.varve.broker.http.FreeText;
 import io.varve.broker.http.HttpUser;
 import io.varve.recovery.history.Event;
+import io.varve.recovery.history.Part;
 import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
@@ -77,7 +78,8 @@ public record Sight(HttpUser user) {
                 event.lastTime(),
                 event.offsets(),
                 event.at(),
-                event.cut());
+                event.cut(),
+                List.of(new Part.Words(what)));
     }
 
     private List<String> texts(List<String> texts) {

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.admin.recovery;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.varve.manifest.metadata.HiddenStretch;
 import io.varve.recovery.history.Event;
+import io.varve.recovery.history.Part;
 import io.varve.recovery.history.Timeline;
 import io.varve.recovery.point.PointSummary;
 import io.varve.recovery.snapshot.Moment;
@@ -66,7 +68,18 @@ public record TimelineView(
             String lastTime,
             long offsets,
             @Nullable String at,
-            @Nullable String cut) {
+            @Nullable String cut,
+            @JsonIgnore List<Part> parts) {
+        /// The id of the topic that was created or deleted.
+        public Optional<String> topicId() {
+            return parts.stream()
+                    .flatMap(part ->
+                            part instanceof Part.TopicId named
+                                    ? Stream.of(named.id().toString())
+                                    : Stream.empty())
+                    .findFirst();
+        }
+
         /// The best value for `--at`; null when the way back is outside of the window.
         public @Nullable String wayBack() {
             return cut != null ? cut : at;
@@ -121,7 +134,7 @@ public record TimelineView(
     /// The topic that an event has deleted, while it can be undeleted.
     public Optional<DeletedTopic> deletedBy(Row event) {
         return deletedTopics.stream()
-                .filter(topic -> event.what().equals("id=" + topic.topicId()))
+                .filter(topic -> event.topicId().equals(Optional.of(topic.topicId())))
                 .findFirst();
     }
 
@@ -180,7 +193,8 @@ public record TimelineView(
                 event.lastTime().toString(),
                 event.offsets(),
                 gone ? null : event.before().toString(),
-                gone || cut == null ? null : cut.name());
+                gone || cut == null ? null : cut.name(),
+                event.parts());
     }
 
     private static @Nullable String iso(@Nullable Instant time) {

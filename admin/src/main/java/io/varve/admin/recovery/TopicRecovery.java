@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.admin.recovery;
 
-import io.varve.admin.BrokerApi;
 import io.varve.admin.Cluster;
 import io.varve.admin.CommandFailure;
-import io.varve.broker.feature.restore.TopicRestoreRoutes;
 import io.varve.broker.feature.restore.TopicRestoreView.Outcome;
 import io.varve.broker.feature.restore.TopicRestoreView.Planned;
 import io.varve.broker.feature.restore.TopicRestoreView.Preview;
 import io.varve.broker.feature.restore.TopicRestoreView.State;
 import io.varve.broker.http.AdminView.ClusterInfo;
+import io.varve.recovery.Failure;
 import io.varve.recovery.topic.TopicRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
@@ -27,17 +26,6 @@ public final class TopicRecovery {
     private final TopicRequest request;
 
     private final InstantSource clock;
-    private final RestoreSteps steps;
-
-    /// The running cluster.
-    ///
-    /// @param run names this command, and each repetition of it
-    /// @param upgraded whether all its brokers can borrow and replace topics
-    record Target(BrokerApi broker, ClusterInfo info, String run, boolean upgraded) {
-        String path() {
-            return TopicRestoreRoutes.PATH + run;
-        }
-    }
 
     /// Where the topics come from.
     public interface Source {
@@ -83,7 +71,6 @@ public final class TopicRecovery {
         this.request = request;
 
         this.clock = clock;
-        this.steps = new RestoreSteps(cluster, operator::say);
     }
 
     /// @param typed what else tells this command from others, as it was typed
@@ -91,9 +78,7 @@ public final class TopicRecovery {
     /// @return empty when nothing was done
     public Optional<TopicsRestored> run(Source source, String typed, boolean copy)
             throws CommandFailure {
-        List<BrokerApi> brokers = cluster.brokers();
-        BrokerApi broker = brokers.getFirst();
-        ClusterInfo info = broker.get("/api/v1/cluster", ClusterInfo.class);
+
         String words =
                 List.of(
                                 request.choice(),
@@ -107,35 +92,32 @@ public final class TopicRecovery {
                 UUID.nameUUIDFromBytes(words.getBytes(StandardCharsets.UTF_8))
                         .toString()
                         .replace("-", "");
-        Optional<State> state = broker.find(TopicRestoreRoutes.PATH + run, State.class);
-        Target target =
-                new Target(
-                        broker,
-                        info,
-                        run,
-                        state.filter(known -> known.olderBroker() == null).isPresent());
+        TopicRun target = new TopicRun(cluster, run, operator::say);
+        ClusterInfo info = target.info();
+        Optional<State> state = target.askState();
         Optional<Outcome> unfinished = state.map(State::unfinished);
         if (unfinished.isPresent()) {
             operator.say("an earlier try of this command has opened the topics already");
-            return operator.dryRun() ? Optional.empty() : finish(target, unfinished.get());
+            return operator.dryRun()
+                    ? Optional.empty()
+                    : Optional.of(target.finish(unfinished.get()));
         }
         String older =
                 "a broker is of an earlier version, or does not answer: broker="
                         + state.map(State::olderBroker).orElse(info.nodeId());
         if (!target.upgraded() && request.naming().inPlace()) {
             throw new CommandFailure(
-                    "--in-place is not possible now: "
-                            + older
-                            + "; finish the upgrade, or give --as NEW");
+                    new Failure(
+                            "--in-place is not possible now: " + older,
+                            "finish the upgrade, or give --as NEW"));
         }
         boolean own = source.isOwn(info);
         if (own || request.naming().inPlace()) {
-            steps.flush(brokers, request);
+            target.flush(request);
         }
         boolean borrows = own && !copy && target.upgraded();
         if (borrows) {
-            Optional<TopicWork> planned =
-                    TopicWork.ByBroker.planned(broker, target.path(), request);
+            Optional<TopicWork> planned = TopicWork.ByBroker.planned(target, request);
             if (planned.isPresent()) {
                 return run(target, planned.get(), "nothing is copied");
             }
@@ -156,12 +138,12 @@ public final class TopicRecovery {
         }
     }
 
-    private Optional<TopicsRestored> run(Target target, TopicWork work, String how)
+    private Optional<TopicsRestored> run(TopicRun target, TopicWork work, String how)
             throws CommandFailure {
         Preview preview = work.plan();
         preview.notes().forEach(operator::say);
         operator.show(RetentionView.ofTopics(preview.defaultsKnown(), preview.retention()));
-        steps.describeReaders(preview.groups());
+        target.describeReaders(preview.groups());
         if (request.naming().inPlace()
                 && request.offsetGap() == 0
                 && preview.recommendedOffsetGap() > 0) {
@@ -173,7 +155,7 @@ public final class TopicRecovery {
         if (asks && !operator.agrees(intent(preview) + "; " + how)) {
             return Optional.empty();
         }
-        return finish(target, work.run());
+        return Optional.of(target.finish(work.run()));
     }
 
     private String intent(Preview preview) {
@@ -203,9 +185,5 @@ public final class TopicRecovery {
             parts.add("set the offsets of groups " + preview.groups());
         }
         return String.join("; ", parts);
-    }
-
-    private Optional<TopicsRestored> finish(Target target, Outcome outcome) throws CommandFailure {
-        return Optional.of(steps.finish(target, outcome));
     }
 }

@@ -3,6 +3,7 @@ package io.varve.admin.rehearsal;
 
 import io.varve.admin.CommandFailure;
 import io.varve.admin.recovery.RunView;
+import io.varve.recovery.Failure;
 import io.varve.recovery.content.PartitionPlan;
 import io.varve.recovery.content.TopicPlan;
 import java.time.Duration;
@@ -93,15 +94,17 @@ public final class RestoreTimes {
             LockSupport.parkNanos(PAUSE.toNanos());
         }
         throw new CommandFailure(
-                "restored cluster does not answer: what="
-                        + what
-                        + ", --wait="
-                        + bootstrap
-                        + ", seconds="
-                        + LIMIT.toSeconds()
-                        + ", error="
-                        + last
-                        + "; the restore itself is done, see the broker's log");
+                new Failure(
+                        "restored cluster does not answer",
+                        "what="
+                                + what
+                                + ", --wait="
+                                + bootstrap
+                                + ", seconds="
+                                + LIMIT.toSeconds()
+                                + ", error="
+                                + last,
+                        "the restore itself is done, see the broker's log"));
     }
 
     private boolean reads(List<TopicPlan> topics) {

@@ -10,6 +10,7 @@ import io.varve.admin.cluster.Attempt;
 import io.varve.broker.feature.mount.MountRoutes;
 import io.varve.broker.feature.mount.MountStatus;
 import io.varve.manifest.whole.Json;
+import io.varve.recovery.Failure;
 import java.net.URLEncoder;
 import java.time.Duration;
 
@@ -22,7 +23,9 @@ public record Mounts(Cluster cluster) {
                 .orElseThrow(() ->
                         new CommandFailure(
                                 CommandFailure.Kind.CONFLICT,
-                                "the broker is of a version without mounts; upgrade all brokers"));
+                                new Failure(
+                                        "the broker is of a version without mounts",
+                                        "upgrade all brokers")));
     }
 
     public MountStatus status(String name) throws CommandFailure {

@@ -12,6 +12,7 @@ import io.varve.broker.feature.figures.TopicFiguresView.UndoTimes;
 import io.varve.broker.feature.mount.MountStatus;
 import io.varve.broker.http.AdminView.PartitionStorage;
 import io.varve.broker.http.AdminView.TopicStorage;
+import io.varve.recovery.Failure;
 import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -158,9 +159,9 @@ public record Topics(Cluster cluster) {
         Integer replication = wanted.replication();
         if (replication != null && replication != replication.shortValue()) {
             throw new CommandFailure(
-                    "not a number of replicas: "
-                            + replication
-                            + "; give at most as many as there are brokers");
+                    new Failure(
+                            "not a number of replicas: " + replication,
+                            "give at most as many as there are brokers"));
         }
         try (Admin admin = cluster.admin()) {
             NewTopic topic =
@@ -212,9 +213,9 @@ public record Topics(Cluster cluster) {
         int before = partitionCount(name);
         if (more < 1 || more > Integer.MAX_VALUE - before) {
             throw new CommandFailure(
-                    "not a number of partitions to add: "
-                            + more
-                            + "; give 1 or more, because partitions cannot be taken away");
+                    new Failure(
+                            "not a number of partitions to add: " + more,
+                            "give 1 or more, because partitions cannot be taken away"));
         }
         growTo(name, before + more);
         return new Grown(name, before, before + more);

@@ -9,6 +9,7 @@ import io.varve.admin.topics.TrimPlan.Cut;
 import io.varve.admin.topics.TrimPlan.Undo;
 import io.varve.broker.feature.point.TickRoute;
 import io.varve.manifest.metadata.RestoreWindow;
+import io.varve.recovery.Failure;
 import java.net.URLEncoder;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -64,9 +65,9 @@ public record Trims(Cluster cluster) {
         if (before instanceof Before.Time(Instant time)
                 && (time.isAfter(now) || time.toEpochMilli() < 0)) {
             throw new CommandFailure(
-                    "not a time between 1970 and now: "
-                            + time
-                            + "; to delete all records, say so instead");
+                    new Failure(
+                            "not a time between 1970 and now: " + time,
+                            "to delete all records, say so instead"));
         }
         try (Admin admin = cluster.admin()) {
             TopicDescription description = new Topics(cluster).description(admin, topic);
@@ -111,9 +112,9 @@ public record Trims(Cluster cluster) {
                 .isPresent()) {
             throw new CommandFailure(
                     CommandFailure.Kind.CONFLICT,
-                    "a topic that is only compacted cannot be trimmed: "
-                            + name
-                            + "; set cleanup.policy=compact,delete first, and mind that retention.ms counts then");
+                    new Failure(
+                            "a topic that is only compacted cannot be trimmed: " + name,
+                            "set cleanup.policy=compact,delete first, and mind that retention.ms counts then"));
         }
         Map<Integer, Long> starts = offsets(admin, name, wanted.keySet(), OffsetSpec.earliest());
         List<Cut> cuts = new ArrayList<>();
@@ -122,17 +123,18 @@ public record Trims(Cluster cluster) {
             long start = Math.min(end, Objects.requireNonNull(starts.get(each.getKey())));
             if (each.getValue() < 0 || each.getValue() > end) {
                 throw new CommandFailure(
-                        "partition "
-                                + each.getKey()
-                                + " of "
-                                + name
-                                + " has no offset "
-                                + each.getValue()
-                                + "; give one from "
-                                + start
-                                + " to "
-                                + end
-                                + ", or choose other partitions");
+                        new Failure(
+                                "partition "
+                                        + each.getKey()
+                                        + " of "
+                                        + name
+                                        + " has no offset "
+                                        + each.getValue(),
+                                "give one from "
+                                        + start
+                                        + " to "
+                                        + end
+                                        + ", or choose other partitions"));
             }
             cuts.add(new Cut(each.getKey(), start, Math.max(start, each.getValue()), end));
         }
@@ -185,11 +187,9 @@ public record Trims(Cluster cluster) {
         for (int partition : chosen) {
             if (partition < 0 || partition >= count) {
                 throw new CommandFailure(
-                        topic.name()
-                                + " has no partition "
-                                + partition
-                                + "; give one from 0 to "
-                                + (count - 1));
+                        new Failure(
+                                topic.name() + " has no partition " + partition,
+                                "give one from 0 to " + (count - 1)));
             }
         }
         return new TreeSet<>(
@@ -217,15 +217,17 @@ public record Trims(Cluster cluster) {
                     && !order.topicId().equals(description.topicId().toString())) {
                 throw new CommandFailure(
                         CommandFailure.Kind.CONFLICT,
-                        "nothing was deleted, because another topic is called "
-                                + topic
-                                + " by now; look at a new preview");
+                        new Failure(
+                                "nothing was deleted, because another topic is called "
+                                        + topic
+                                        + " by now",
+                                "look at a new preview"));
             }
             if (order.beforeOffsets().isEmpty()) {
                 throw new CommandFailure(
-                        "nothing to delete in "
-                                + topic
-                                + "; name a partition and its first offset that stays");
+                        new Failure(
+                                "nothing to delete in " + topic,
+                                "name a partition and its first offset that stays"));
             }
             Map<Integer, Long> ends =
                     offsets(
@@ -255,9 +257,10 @@ public record Trims(Cluster cluster) {
         if (noTick != null && !force) {
             throw new CommandFailure(
                     CommandFailure.Kind.UNAVAILABLE,
-                    "nothing was deleted, because the newest records could not be restored afterwards: "
-                            + noTick
-                            + "; try again when the cluster is healthy, or force it");
+                    new Failure(
+                            "nothing was deleted, because the newest records could not be restored afterwards: "
+                                    + noTick,
+                            "try again when the cluster is healthy, or force it"));
         }
         return noTick == null ? promised : new Undo(null, false);
     }
@@ -284,13 +287,14 @@ public record Trims(Cluster cluster) {
             throw failures.getFirst();
         } else if (!failures.isEmpty()) {
             throw new CommandFailure(
-                    "only "
-                            + (wanted.size() - failures.size())
-                            + " of "
-                            + wanted.size()
-                            + " partitions were trimmed: "
-                            + failures.getFirst().getMessage()
-                            + "; trim again for the rest",
+                    new Failure(
+                            "only "
+                                    + (wanted.size() - failures.size())
+                                    + " of "
+                                    + wanted.size()
+                                    + " partitions were trimmed: "
+                                    + failures.getFirst().getMessage(),
+                            "trim again for the rest"),
                     failures.getFirst());
         }
     }

@@ -5,6 +5,7 @@ import io.varve.admin.Cluster;
 import io.varve.admin.CommandFailure;
 import io.varve.admin.transactions.Producers.Producer;
 import io.varve.admin.transactions.Transactions.Transaction;
+import io.varve.recovery.Failure;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -52,21 +53,23 @@ public final class HangingTransactions {
         if (owner.isPresent()) {
             throw new CommandFailure(
                     CommandFailure.Kind.CONFLICT,
-                    "the transaction does not hang: its coordinator will end it in all its partitions; to abort it now, give its id: "
-                            + owner.get().transactionalId());
+                    new Failure(
+                            "the transaction does not hang: its coordinator will end it in all its partitions",
+                            "to abort it now, give its id: " + owner.get().transactionalId()));
         }
         return stillOpen(open).stream()
                 .findFirst()
                 .orElseThrow(() ->
                         new CommandFailure(
                                 CommandFailure.Kind.NOT_FOUND,
-                                "no open transaction begins at offset "
-                                        + startOffset
-                                        + " of "
-                                        + new TopicPartition(topic, partition)
-                                        + "; varve transaction producers "
-                                        + topic
-                                        + " shows the open ones"));
+                                new Failure(
+                                        "no open transaction begins at offset "
+                                                + startOffset
+                                                + " of "
+                                                + new TopicPartition(topic, partition),
+                                        "varve transaction producers "
+                                                + topic
+                                                + " shows the open ones")));
     }
 
     /// Writes an abort marker, if the transaction still hangs.
@@ -123,13 +126,17 @@ public final class HangingTransactions {
                     .anyMatch(each -> each.leader() == null || each.leader().isEmpty())) {
                 throw new CommandFailure(
                         CommandFailure.Kind.UNAVAILABLE,
-                        "cannot tell which transactions hang: some have no coordinator now; see varve cluster health");
+                        new Failure(
+                                "cannot tell which transactions hang: some have no coordinator now",
+                                "see varve cluster health"));
             }
         } catch (CommandFailure e) {
             throw e.kind() == CommandFailure.Kind.DENIED
                     ? new CommandFailure(
-                            "cannot tell which transactions hang: not allowed; it takes Describe on all transactional ids and on "
-                                    + Topic.TRANSACTION_STATE_TOPIC_NAME,
+                            new Failure(
+                                    "cannot tell which transactions hang: not allowed",
+                                    "it takes Describe on all transactional ids and on "
+                                            + Topic.TRANSACTION_STATE_TOPIC_NAME),
                             e)
                     : e;
         }

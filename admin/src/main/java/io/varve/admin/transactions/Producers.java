@@ -3,6 +3,7 @@ package io.varve.admin.transactions;
 
 import io.varve.admin.Cluster;
 import io.varve.admin.CommandFailure;
+import io.varve.recovery.Failure;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -68,12 +69,9 @@ public record Producers(Cluster cluster, Admin admin) {
             if (partition != null && (partition < 0 || partition >= count)) {
                 throw new CommandFailure(
                         CommandFailure.Kind.NOT_FOUND,
-                        "topic "
-                                + topic
-                                + " has no partition "
-                                + partition
-                                + "; give one from 0 to "
-                                + (count - 1));
+                        new Failure(
+                                "topic " + topic + " has no partition " + partition,
+                                "give one from 0 to " + (count - 1)));
             }
             IntStream.range(0, count)
                     .filter(each -> partition == null || each == partition)

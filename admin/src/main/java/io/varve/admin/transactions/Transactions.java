@@ -4,6 +4,7 @@ package io.varve.admin.transactions;
 import io.varve.admin.Cluster;
 import io.varve.admin.CommandFailure;
 import io.varve.admin.Nearest;
+import io.varve.recovery.Failure;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -133,11 +134,10 @@ public record Transactions(Cluster cluster, Admin admin) {
         if (!found.state().equals(TransactionState.ONGOING.toString())) {
             throw new CommandFailure(
                     CommandFailure.Kind.CONFLICT,
-                    "no transaction is ongoing: id="
-                            + id
-                            + ", state="
-                            + found.state()
-                            + "; varve transaction find-hanging finds those that no coordinator knows");
+                    new Failure(
+                            "no transaction is ongoing",
+                            "id=" + id + ", state=" + found.state(),
+                            "varve transaction find-hanging finds those that no coordinator knows"));
         }
         return found;
     }
@@ -150,7 +150,10 @@ public record Transactions(Cluster cluster, Admin admin) {
         if (!Objects.equals(ongoing(id).startedAt(), seen.startedAt())) {
             throw new CommandFailure(
                     CommandFailure.Kind.CONFLICT,
-                    "that transaction has ended meanwhile: id=" + id + "; nothing was changed");
+                    new Failure(
+                            "that transaction has ended meanwhile",
+                            "id=" + id,
+                            "nothing was changed"));
         }
         cluster.ask(
                 "cannot abort the transaction of " + id,

@@ -3,6 +3,7 @@ package io.varve.broker.http;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.varve.manifest.whole.Json;
+import io.varve.recovery.Failure;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -70,5 +71,9 @@ public record HttpAnswer(
     /// An error as every endpoint tells it: what is wrong, and what to do.
     public static HttpAnswer error(int status, String message, String remedy) {
         return json(status, Map.of("error", Map.of("message", message, "remedy", remedy)));
+    }
+
+    public static HttpAnswer error(int status, Failure failure) {
+        return error(status, failure.message(), failure.remedy());
     }
 }

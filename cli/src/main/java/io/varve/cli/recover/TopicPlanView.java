@@ -4,11 +4,12 @@ package io.varve.cli.recover;
 import io.varve.admin.recovery.CutView;
 import io.varve.admin.recovery.PlanView.Found;
 import io.varve.admin.recovery.PlanView.Partition;
+import io.varve.broker.feature.restore.RestoreReview;
+import io.varve.broker.feature.restore.RestoreReview.GroupOffset;
 import io.varve.cli.shell.Table;
 import io.varve.recovery.topic.TopicRestorePlan;
 import io.varve.recovery.topic.TopicSource;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.Stream;
@@ -32,9 +33,6 @@ record TopicPlanView(
         long bytes,
         List<Found> lost,
         List<Found> notes) {
-
-    /// @param topic the restored one
-    record GroupOffset(String group, String topic, int partition, long offset) {}
 
     /// @param restoredAs the name that it gets
     /// @param deleted it is not alive in that cluster
@@ -62,24 +60,11 @@ record TopicPlanView(
 
     static TopicPlanView of(String bucket, TopicRestorePlan plan) {
         List<TopicSource> sources = plan.sources();
-        List<GroupOffset> groups = new ArrayList<>();
-        plan.items()
-                .forEach(item ->
-                        item.readers()
-                                .groups()
-                                .forEach((group, offsets) ->
-                                        offsets.forEach((number, offset) ->
-                                                groups.add(
-                                                        new GroupOffset(
-                                                                group,
-                                                                item.name(),
-                                                                number,
-                                                                offset)))));
         return new TopicPlanView(
                 bucket,
                 CutView.at(plan.cut().orElse(null), plan.offsetsLeftOut()),
                 plan.items().stream().map(Topic::of).toList(),
-                groups,
+                RestoreReview.groupsOf(plan),
                 plan.recommendedOffsetGap(),
                 sources.stream().mapToLong(TopicSource::bytes).sum(),
                 Found.all(sources.stream().flatMap(source -> source.lost().stream())),

@@ -11,6 +11,7 @@ import io.varve.admin.recovery.PlanView.Found;
 import io.varve.admin.recovery.Rpo;
 import io.varve.admin.recovery.RunView;
 import io.varve.admin.recovery.TopicRunView;
+import io.varve.broker.feature.restore.RestoreReview;
 import io.varve.broker.feature.restore.TopicRestoreView;
 import io.varve.cli.Run;
 import io.varve.manifest.ShardId;
@@ -315,7 +316,7 @@ class RecoverCommandsTest {
                                         null,
                                         new TreeMap<>(),
                                         List.of())),
-                        List.of(new TopicPlanView.GroupOffset("billing", "orders", 0, 7)),
+                        List.of(new RestoreReview.GroupOffset("billing", "orders", 0, 7)),
                         1_000,
                         1_100,
                         List.of(LOSS),

@@ -8,6 +8,7 @@ import io.varve.broker.http.HttpAnswer;
 import io.varve.broker.http.Route;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
+import io.varve.recovery.Failure;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -55,7 +56,8 @@ public final class AccessSection {
     static void requireIntent(Visit visit, @Nullable String why) throws CommandFailure {
         if (why != null && !visit.flag("lockOut")) {
             throw new CommandFailure(
-                    CommandFailure.Kind.CONFLICT, why + "; give lockOut=true to do it anyway");
+                    CommandFailure.Kind.CONFLICT,
+                    new Failure(why, "give lockOut=true to do it anyway"));
         }
     }
 

@@ -12,6 +12,7 @@ import io.varve.console.site.Paging;
 import io.varve.console.site.Show;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
+import io.varve.recovery.Failure;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -139,7 +140,9 @@ public record AclRoutes(BrokerConfig.Authorization authorization) {
                         .toList();
         if (visit.fields("preset").isEmpty()) {
             throw new CommandFailure(
-                    "the client would be allowed nothing; choose producing, consuming, or both");
+                    new Failure(
+                            "the client would be allowed nothing",
+                            "choose producing, consuming, or both"));
         }
         return new AclRule(
                 "allow",

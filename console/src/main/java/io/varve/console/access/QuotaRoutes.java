@@ -9,6 +9,7 @@ import io.varve.broker.http.Route;
 import io.varve.console.site.Paging;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
+import io.varve.recovery.Failure;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -145,7 +146,9 @@ public final class QuotaRoutes {
         Wanted wanted = visit.body(Wanted.class);
         if (wanted.owner() == null || wanted.values() == null) {
             throw new CommandFailure(
-                    "the body needs owner and values; /api/v1/openapi.json describes it");
+                    new Failure(
+                            "the body needs owner and values",
+                            "/api/v1/openapi.json describes it"));
         }
         return new Listed(quotas(visit).set(wanted.owner(), wanted.values(), visit.flag("dryRun")));
     }

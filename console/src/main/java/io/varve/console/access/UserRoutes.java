@@ -11,6 +11,7 @@ import io.varve.broker.http.Route;
 import io.varve.console.site.Paging;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
+import io.varve.recovery.Failure;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -171,14 +172,15 @@ public record UserRoutes(BrokerConfig.Authorization authorization) {
 
     private static String name(Visit visit) throws CommandFailure {
         return visit.exact("user")
-                .orElseThrow(() -> new CommandFailure("no value for user; give one"));
+                .orElseThrow(
+                        () -> new CommandFailure(new Failure("no value for user", "give one")));
     }
 
     /// Only from the body: an address is written into logs.
     private static String typedPassword(Visit visit) throws CommandFailure {
         List<String> typed = visit.fields("password");
         if (typed.size() != 1 || !typed.equals(visit.fields("again"))) {
-            throw new CommandFailure("the two passwords differ; type both again");
+            throw new CommandFailure(new Failure("the two passwords differ", "type both again"));
         }
         return typed.getFirst();
     }
@@ -187,7 +189,9 @@ public record UserRoutes(BrokerConfig.Authorization authorization) {
     private static Login login(Visit visit) throws CommandFailure {
         var malformed =
                 new CommandFailure(
-                        "the body is not what this route takes; send {\"user\": \"NAME\", \"password\": \"PASSWORD\"}");
+                        new Failure(
+                                "the body is not what this route takes",
+                                "send {\"user\": \"NAME\", \"password\": \"PASSWORD\"}"));
         Login login;
         try {
             login = visit.body(Login.class);

@@ -15,6 +15,7 @@ import io.varve.console.site.Paging;
 import io.varve.console.site.Show;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
+import io.varve.recovery.Failure;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -126,7 +127,11 @@ public final class Brokers {
             return Integer.parseInt(id);
         } catch (NumberFormatException e) {
             throw new CommandFailure(
-                    "not a node id: broker=" + id + "; give a number from the list of brokers", e);
+                    new Failure(
+                            "not a node id",
+                            "broker=" + id,
+                            "give a number from the list of brokers"),
+                    e);
         }
     }
 

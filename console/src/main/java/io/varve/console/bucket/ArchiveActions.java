@@ -16,6 +16,7 @@ import io.varve.console.site.Jobs;
 import io.varve.console.site.Show;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
+import io.varve.recovery.Failure;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
@@ -103,7 +104,8 @@ public record ArchiveActions(Site site, Usage usage) {
                         .toList();
         boolean all = visit.flag("all");
         if (names.isEmpty() != all) {
-            throw new CommandFailure("nothing was changed; either name topics, or choose all");
+            throw new CommandFailure(
+                    new Failure("nothing was changed", "either name topics, or choose all"));
         }
         if (all && !paused) {
             names =

@@ -9,6 +9,7 @@ import io.varve.console.site.Paging;
 import io.varve.console.site.Problem;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
+import io.varve.recovery.Failure;
 import io.varve.recovery.audit.AuditLevel;
 import io.varve.recovery.audit.AuditSummary;
 import io.varve.recovery.audit.AuditView;
@@ -87,7 +88,10 @@ public record AuditPages(Site site, Checks checks) {
                 .findFirst()
                 .orElseThrow(() ->
                         new CommandFailure(
-                                "no such level: level=" + name + "; give names, indexes or bytes"));
+                                new Failure(
+                                        "no such level",
+                                        "level=" + name,
+                                        "give names, indexes or bytes")));
     }
 
     private View view(Visit visit) throws CommandFailure {
@@ -100,9 +104,12 @@ public record AuditPages(Site site, Checks checks) {
         if (state.reading() || problem != null) {
             throw new CommandFailure(
                     CommandFailure.Kind.UNAVAILABLE,
-                    "cannot read the last audit: "
-                            + (problem == null ? "the bucket does not answer" : problem.message())
-                            + "; try again");
+                    new Failure(
+                            "cannot read the last audit: "
+                                    + (problem == null
+                                            ? "the bucket does not answer"
+                                            : problem.message()),
+                            "try again"));
         }
         return new View(report(visit, checks.last(state).orElse(null)));
     }

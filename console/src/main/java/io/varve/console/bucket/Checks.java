@@ -16,6 +16,7 @@ import io.varve.console.site.Job;
 import io.varve.console.site.Jobs;
 import io.varve.console.site.Show;
 import io.varve.console.site.Site;
+import io.varve.recovery.Failure;
 import io.varve.recovery.audit.AuditLevel;
 import io.varve.recovery.audit.AuditSummary;
 import io.varve.recovery.audit.AuditView;
@@ -98,7 +99,9 @@ public final class Checks {
         if (write && site.bucket().past().isPresent()) {
             throw new CommandFailure(
                     CommandFailure.Kind.CONFLICT,
-                    "a bucket as it once was cannot be written; leave as-of out of its URL");
+                    new Failure(
+                            "a bucket as it once was cannot be written",
+                            "leave as-of out of its URL"));
         }
         var request = new Repairs.Request(level, write, acceptLoss, "varve console");
         return start(

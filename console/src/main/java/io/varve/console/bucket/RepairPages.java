@@ -7,6 +7,7 @@ import io.varve.console.site.Job;
 import io.varve.console.site.Paging;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
+import io.varve.recovery.Failure;
 import io.varve.recovery.audit.AuditLevel;
 import java.util.List;
 import java.util.Locale;
@@ -72,7 +73,9 @@ public record RepairPages(Site site, Checks checks) {
                         .orElseThrow(() ->
                                 new CommandFailure(
                                         CommandFailure.Kind.CONFLICT,
-                                        "a repair needs a finished preview; start one, and give its id as preview"));
+                                        new Failure(
+                                                "a repair needs a finished preview",
+                                                "start one, and give its id as preview")));
         if (preview.acceptLoss()) {
             visit.requireConfirmation(Header.of(site, visit).name());
         }

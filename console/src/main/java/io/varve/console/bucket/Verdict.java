@@ -78,14 +78,6 @@ public record Verdict(String state, String text) {
                 .toList();
     }
 
-    /// A finding's message for a table that shows its key anyway.
-    public static String withoutKey(String message, String key) {
-        return Show.sentence(
-                message.replace("key=" + key + ", ", "")
-                        .replace(": key=" + key, "")
-                        .replace(", key=" + key, ""));
-    }
-
     /// The state for a finding's severity.
     public static String stateOf(String severity) {
         return switch (severity) {

@@ -8,6 +8,7 @@ import io.varve.broker.feature.lag.GroupQuery;
 import io.varve.console.site.Paging;
 import io.varve.console.site.Show;
 import io.varve.console.site.Visit;
+import io.varve.recovery.Failure;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,8 @@ public record GroupListPage(GroupQuery query, GroupLags.Groups groups, Paging pa
         String state = visit.parameter("state").orElse("");
         if (!state.isEmpty() && STATES.stream().noneMatch(state::equalsIgnoreCase)) {
             throw new CommandFailure(
-                    "no such state: " + state + "; give one of " + String.join(", ", STATES));
+                    new Failure(
+                            "no such state: " + state, "give one of " + String.join(", ", STATES)));
         }
         var query =
                 new GroupQuery(

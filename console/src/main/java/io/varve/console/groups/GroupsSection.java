@@ -12,6 +12,7 @@ import io.varve.broker.http.Route;
 import io.varve.console.site.Paging;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
+import io.varve.recovery.Failure;
 import java.util.List;
 
 /// The routes of the groups pages. Stateless.
@@ -89,7 +90,8 @@ public final class GroupsSection {
     /// Blanks are part of a name.
     static String group(Visit visit) throws CommandFailure {
         return visit.exact("group")
-                .orElseThrow(() -> new CommandFailure("no value for group; give one"));
+                .orElseThrow(
+                        () -> new CommandFailure(new Failure("no value for group", "give one")));
     }
 
     private static DeletedGroup delete(Visit visit) throws CommandFailure, InterruptedException {

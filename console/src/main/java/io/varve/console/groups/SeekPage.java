@@ -10,6 +10,7 @@ import io.varve.console.site.Problem;
 import io.varve.console.site.Show;
 import io.varve.console.site.Visit;
 import io.varve.manifest.whole.Json;
+import io.varve.recovery.Failure;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -92,7 +93,7 @@ public record SeekPage(
                 || plan.partitions().stream()
                         .anyMatch(move -> move == null || move.topic() == null)) {
             throw new CommandFailure(
-                    "that is no plan; send the answer of /api/v1/groups/seek/plan");
+                    new Failure("that is no plan", "send the answer of /api/v1/groups/seek/plan"));
         }
         visit.requireConfirmation(plan.group());
         new GroupSeeks(visit.cluster(), visit.cluster().admin()).apply(plan);

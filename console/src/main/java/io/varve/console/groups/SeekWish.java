@@ -7,6 +7,7 @@ import io.varve.admin.groups.SeekPlan;
 import io.varve.admin.groups.SeekTarget;
 import io.varve.admin.inside.InnerCluster;
 import io.varve.objectstore.TimeText;
+import io.varve.recovery.Failure;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -31,12 +32,16 @@ public record SeekWish(
                 || to == null
                 || (topics != null && topics.stream().anyMatch(Objects::isNull))) {
             throw new CommandFailure(
-                    "group, to or a topic is missing; /api/v1/openapi.json describes the body");
+                    new Failure(
+                            "group, to or a topic is missing",
+                            "/api/v1/openapi.json describes the body"));
         }
         GroupSeeks seeks = new GroupSeeks(cluster, cluster.admin());
         if (!takesValue(to) && value != null && !value.isBlank()) {
             throw new CommandFailure(
-                    to + " takes no value: " + value + "; remove it, or choose another target");
+                    new Failure(
+                            to + " takes no value: " + value,
+                            "remove it, or choose another target"));
         }
         SeekTarget target =
                 switch (to) {
@@ -54,9 +59,10 @@ public record SeekWish(
                                     ZoneOffset.UTC);
                     default ->
                             throw new CommandFailure(
-                                    "no such target: to="
-                                            + to
-                                            + "; give earliest, latest, offset, time, shift or as-of");
+                                    new Failure(
+                                            "no such target",
+                                            "to=" + to,
+                                            "give earliest, latest, offset, time, shift or as-of"));
                 };
         return seeks.plan(group, topics == null ? List.of() : topics, target, _ -> {});
     }
@@ -70,16 +76,17 @@ public record SeekWish(
         String text = Objects.requireNonNullElse(value, "").strip();
         if (!text.matches(sign + "(\\d{1,18}|\\d{1,3}(,\\d{3}){1,5})")) {
             throw new CommandFailure(
-                    (text.isEmpty() ? "no value" : "not a valid number: " + text)
-                            + "; give "
-                            + wanted);
+                    new Failure(
+                            (text.isEmpty() ? "no value" : "not a valid number: " + text),
+                            "give " + wanted));
         }
         return Long.parseLong(text.replace(",", ""));
     }
 
     private Instant time(Instant now) throws CommandFailure {
         if (value == null || value.isBlank()) {
-            throw new CommandFailure("no value; give a time, such as 14:02 or 20m ago");
+            throw new CommandFailure(
+                    new Failure("no value", "give a time, such as 14:02 or 20m ago"));
         }
         try {
             return TimeText.parse(value, now, ZoneOffset.UTC);

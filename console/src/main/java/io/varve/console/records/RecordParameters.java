@@ -7,6 +7,7 @@ import io.varve.admin.records.RecordQuery;
 import io.varve.admin.records.Search;
 import io.varve.console.site.Show;
 import io.varve.console.site.Visit;
+import io.varve.recovery.Failure;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -52,7 +53,9 @@ public record RecordParameters(
         visit.user().require(AclOperation.READ, ResourceType.TOPIC, topic);
         if (from.isEmpty() && visit.parameter("start").isPresent()) {
             throw new CommandFailure(
-                    "the start is missing; give an offset, or a time such as 2026-01-31 12:00");
+                    new Failure(
+                            "the start is missing",
+                            "give an offset, or a time such as 2026-01-31 12:00"));
         }
         return new RecordQuery(
                 topic,
@@ -79,16 +82,18 @@ public record RecordParameters(
                         .findFirst()
                         .orElseThrow(() ->
                                 new CommandFailure(
-                                        "not a valid choice: "
-                                                + name
-                                                + "="
-                                                + text
-                                                + "; give one of "
-                                                + all.stream()
-                                                        .map(each ->
-                                                                each.name()
-                                                                        .toLowerCase(Locale.ROOT))
-                                                        .collect(Collectors.joining(", "))));
+                                        new Failure(
+                                                "not a valid choice: " + name + "=" + text,
+                                                "give one of "
+                                                        + all.stream()
+                                                                .map(each ->
+                                                                        each.name()
+                                                                                .toLowerCase(
+                                                                                        Locale
+                                                                                                .ROOT))
+                                                                .collect(
+                                                                        Collectors.joining(
+                                                                                ", ")))));
     }
 
     /// The choice in the form: a place, or `at`.

@@ -17,6 +17,7 @@ import io.varve.broker.http.Route;
 import io.varve.console.site.Paging;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
+import io.varve.recovery.Failure;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.util.List;
@@ -103,11 +104,12 @@ record RecordRoutes(Site site, RecordReads reads, RecordDownloads downloads) {
         visit.user().require(AclOperation.READ, ResourceType.TOPIC, visit.variable(0));
         if (!visit.variable(1).matches("\\d{1,9}") || !visit.variable(2).matches("\\d{1,18}")) {
             throw new CommandFailure(
-                    "not a partition and an offset: "
-                            + visit.variable(1)
-                            + "/"
-                            + visit.variable(2)
-                            + "; give two numbers");
+                    new Failure(
+                            "not a partition and an offset: "
+                                    + visit.variable(1)
+                                    + "/"
+                                    + visit.variable(2),
+                            "give two numbers"));
         }
         return reads.one(
                 visit.cluster(),

@@ -9,6 +9,7 @@ import io.varve.console.site.Visit;
 import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.VersionTooNewException;
 import io.varve.objectstore.ObjectStore;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import java.io.IOException;
 import java.time.Duration;
@@ -153,7 +154,9 @@ final class BucketReads {
     private static CommandFailure busy() {
         return new CommandFailure(
                 CommandFailure.Kind.UNAVAILABLE,
-                "this console is busy with other plans and time lines; try again in a moment");
+                new Failure(
+                        "this console is busy with other plans and time lines",
+                        "try again in a moment"));
     }
 
     private static <T> T explained(Work<T> work) throws CommandFailure, InterruptedException {
@@ -162,15 +165,17 @@ final class BucketReads {
         } catch (PlanMeter.TooLarge _) {
             throw new CommandFailure(
                     CommandFailure.Kind.UNAVAILABLE,
-                    "the cluster's state does not fit into the memory that this console may use; `varve recover list`, `plan` and `run` read it on their own machine");
+                    new Failure(
+                            "the cluster's state does not fit into the memory that this console may use",
+                            "`varve recover list`, `plan` and `run` read it on their own machine"));
         } catch (RecoveryException | VersionTooNewException e) {
             throw new CommandFailure(String.valueOf(e.getMessage()), e);
         } catch (CorruptObjectException e) {
             throw new CommandFailure(
-                    CommandFailure.Kind.CONFLICT,
-                    String.valueOf(RecoveryException.damaged(e).getMessage()));
+                    CommandFailure.Kind.CONFLICT, RecoveryException.damaged(e).failure());
         } catch (IOException e) {
-            throw new CommandFailure("the bucket failed: " + e.getMessage() + "; try again", e);
+            throw new CommandFailure(
+                    new Failure("the bucket failed: " + e.getMessage(), "try again"), e);
         }
     }
 }

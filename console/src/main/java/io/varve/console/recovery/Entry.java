@@ -4,6 +4,7 @@ package io.varve.console.recovery;
 import io.varve.admin.recovery.TimelineView;
 import io.varve.console.site.Show;
 import io.varve.recovery.history.Event;
+import io.varve.recovery.history.Part;
 import io.varve.recovery.point.PointSummary;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,7 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,6 @@ public record Entry(
         @Nullable String link,
         String action) {
     private static final String GO_BACK = "Go back to just before this";
-    private static final Pattern COUNT = Pattern.compile("(offset|partition|topic)s=(\\d{1,18})");
 
     /// A row of the drawing.
     public enum Lane {
@@ -62,8 +61,7 @@ public record Entry(
     /// Oldest first.
     static List<Entry> all(TimelineView view, boolean hasBroker) {
         Map<String, String> deleted = new HashMap<>();
-        view.deletedTopics()
-                .forEach(topic -> deleted.put("id=" + topic.topicId(), topic.fullName()));
+        view.deletedTopics().forEach(topic -> deleted.put(topic.topicId(), topic.fullName()));
         List<Entry> all = new ArrayList<>();
         Set<List<?>> replaced = placesOf(view, Event.Kind.TOPIC_DELETED);
         replaced.retainAll(placesOf(view, Event.Kind.TOPIC_CREATED));
@@ -121,13 +119,15 @@ public record Entry(
         return hasBroker ? "/recovery/moment" : "/recovery/cluster";
     }
 
-    /// @param deleted `NAME.ID` by the text of its deletion's event
+    /// @param deleted `NAME.ID` by topic id
     private static Entry of(
             TimelineView.Row event, Map<String, String> deleted, boolean hasBroker) {
         Event.Kind kind = Event.Kind.of(event.kind());
         Look look = look(kind);
         String life =
-                hasBroker && kind == Event.Kind.TOPIC_DELETED ? deleted.get(event.what()) : null;
+                hasBroker && kind == Event.Kind.TOPIC_DELETED
+                        ? event.topicId().map(deleted::get).orElse(null)
+                        : null;
         Event.Setting setting = event.setting();
         boolean ofRecords =
                 look.lane() == Lane.RECORDS
@@ -151,7 +151,7 @@ public record Entry(
                 look.title(),
                 event.topic(),
                 event.group(),
-                detail(event, kind),
+                detail(event),
                 link,
                 link == null ? "Outside the window" : undoes ? "Undo this" : GO_BACK);
     }
@@ -192,18 +192,24 @@ public record Entry(
         };
     }
 
-    private static String detail(TimelineView.Row event, Event.Kind kind) {
+    private static String detail(TimelineView.Row event) {
         String what =
-                kind == Event.Kind.SETTING_CHANGED
-                        ? event.what()
-                        : COUNT.matcher(event.what().replaceFirst("^id=[\\w-]+(, )?", ""))
-                                .replaceAll(found ->
-                                        Show.count(Long.parseLong(found.group(2)), found.group(1)));
+                event.parts().stream()
+                        .flatMap(part ->
+                                switch (part) {
+                                    case Part.TopicId _ -> Stream.<String>empty();
+                                    case Part.Count(long count, String unit) ->
+                                            Stream.of(Show.count(count, unit));
+                                    case Part.Change(String of, String from, String to) ->
+                                            Stream.of(of + ": " + from + " → " + to);
+                                    case Part.Words(String text) -> Stream.of(text);
+                                })
+                        .collect(Collectors.joining(", "));
         Instant last = Instant.parse(event.lastTime());
         boolean lasted =
                 event.count() > 1
                         || Duration.between(Instant.parse(event.time()), last).toMinutes() > 0;
-        return what.replace(" -> ", " → ")
+        return what
                 + (lasted
                         ? (what.isEmpty() ? "" : "; ")
                                 + (event.count() > 1

@@ -6,6 +6,7 @@ import io.varve.admin.recovery.Sight;
 import io.varve.admin.recovery.TimelineView;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
+import io.varve.recovery.Failure;
 import io.varve.recovery.history.Event;
 import io.varve.recovery.history.Timeline;
 import java.time.Instant;
@@ -30,11 +31,9 @@ final class EventOfVisit {
                 () ->
                         new CommandFailure(
                                 CommandFailure.Kind.NOT_FOUND,
-                                "no such "
-                                        + what
-                                        + " in the restore window: "
-                                        + id
-                                        + "; choose one on the time line");
+                                new Failure(
+                                        "no such " + what + " in the restore window: " + id,
+                                        "choose one on the time line"));
         Instant time = Event.timeOf(id).orElseThrow(none);
         Timeline timeline =
                 reads.alone(() ->

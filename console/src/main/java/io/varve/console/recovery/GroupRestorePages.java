@@ -12,6 +12,7 @@ import io.varve.console.site.Job;
 import io.varve.console.site.Show;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
+import io.varve.recovery.Failure;
 import io.varve.recovery.snapshot.Moment;
 import io.varve.recovery.snapshot.TickFinder;
 import java.time.Instant;
@@ -63,7 +64,8 @@ public final class GroupRestorePages {
         visit.user().requireOnCluster(AclOperation.ALTER);
         Wish wish = visit.body(Wish.class);
         if (wish.groups() == null || wish.groups().stream().anyMatch(Objects::isNull)) {
-            throw new CommandFailure("no groups are named; give groups, as a list of names");
+            throw new CommandFailure(
+                    new Failure("no groups are named", "give groups, as a list of names"));
         }
         return plan(
                 visit,
@@ -159,7 +161,9 @@ public final class GroupRestorePages {
         }
         if (when.point() == null) {
             return Optional.ofNullable(when.at())
-                    .orElseThrow(() -> new CommandFailure("no moment is named; give at or point"));
+                    .orElseThrow(() ->
+                            new CommandFailure(
+                                    new Failure("no moment is named", "give at or point")));
         }
         return new RestorePoints(visit.cluster())
                 .list().points().stream()
@@ -170,8 +174,8 @@ public final class GroupRestorePages {
                         .orElseThrow(() ->
                                 new CommandFailure(
                                         CommandFailure.Kind.NOT_FOUND,
-                                        "no such restore point: "
-                                                + when.point()
-                                                + "; choose one from the list"));
+                                        new Failure(
+                                                "no such restore point: " + when.point(),
+                                                "choose one from the list")));
     }
 }

@@ -11,6 +11,7 @@ import io.varve.console.site.Paging;
 import io.varve.console.site.Show;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
+import io.varve.recovery.Failure;
 import java.util.List;
 import java.util.Locale;
 import org.apache.kafka.common.acl.AclOperation;
@@ -133,7 +134,8 @@ public final class MomentPages {
                         .distinct()
                         .toList();
         if (names.isEmpty()) {
-            throw new CommandFailure("no " + name + " is chosen; go back and select at least one");
+            throw new CommandFailure(
+                    new Failure("no " + name + " is chosen", "go back and select at least one"));
         }
         return names;
     }

@@ -7,6 +7,7 @@ import io.varve.console.site.Job;
 import io.varve.console.site.Jobs;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
+import io.varve.recovery.Failure;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +70,9 @@ public final class Plans {
         if (plan == null || !plan.owner().equals(user.principal())) {
             throw new CommandFailure(
                     CommandFailure.Kind.NOT_FOUND,
-                    "this console does not know the plan, so it ran nothing now; look at the time line, and plan again");
+                    new Failure(
+                            "this console does not know the plan, so it ran nothing now",
+                            "look at the time line, and plan again"));
         }
         if (plan.job() != null) {
             return site.jobs().get(user, plan.job());
@@ -81,11 +84,10 @@ public final class Plans {
         for (Consent consent : offer.consents()) {
             if (!visit.flag(consent.name())) {
                 throw new CommandFailure(
-                        "nothing was changed, because you have not agreed: "
-                                + consent.text()
-                                + "; give "
-                                + consent.name()
-                                + "=true");
+                        new Failure(
+                                "nothing was changed, because you have not agreed: "
+                                        + consent.text(),
+                                "give " + consent.name() + "=true"));
             }
         }
         Job job =

@@ -10,6 +10,7 @@ import io.varve.broker.http.Route;
 import io.varve.console.site.Show;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
+import io.varve.recovery.Failure;
 import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +62,8 @@ public final class RecordUndoPages {
                         .report();
         if (!done.problems().isEmpty()) {
             throw new CommandFailure(
-                    CommandFailure.Kind.CONFLICT, String.join(". ", done.problems()));
+                    CommandFailure.Kind.CONFLICT,
+                    Failure.received(String.join(". ", done.problems())));
         }
         return visit.done(
                 Tab.TIMELINE.path(), "Back again: " + Show.count(done.offsets(), "offset") + ".");

@@ -8,6 +8,7 @@ import io.varve.broker.http.HttpAnswer;
 import io.varve.broker.http.Route;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
+import io.varve.recovery.Failure;
 import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.acl.AclOperation;
@@ -57,8 +58,9 @@ public final class SettingUndoPages {
         if (!visit.required("plan").equals(plan.text().strip())) {
             throw new CommandFailure(
                     CommandFailure.Kind.CONFLICT,
-                    plan.key()
-                            + " has changed since the plan; nothing was changed, load the page again");
+                    new Failure(
+                            plan.key() + " has changed since the plan",
+                            "nothing was changed, load the page again"));
         }
         undo.apply(plan);
         return visit.done(Tab.TIMELINE.path(), plan.key() + " has its earlier value again.");

@@ -14,6 +14,7 @@ import io.varve.console.site.Show;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.history.Timeline;
 import java.time.Duration;
@@ -89,7 +90,7 @@ public final class TimelinePages {
                         time(visit, "until").orElse(Instant.MAX),
                         topics(visit));
         if (query.since().isAfter(query.until())) {
-            throw new CommandFailure("since is after until; exchange them");
+            throw new CommandFailure(new Failure("since is after until", "exchange them"));
         }
         return seen(visit, reads.read(visit, TimelineView.class, query, () -> read(query)))
                 .newest(limit);

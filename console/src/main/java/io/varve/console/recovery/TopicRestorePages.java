@@ -12,6 +12,7 @@ import io.varve.console.site.Job;
 import io.varve.console.site.Problem;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
+import io.varve.recovery.Failure;
 import io.varve.recovery.restore.RecoveryOptions;
 import io.varve.recovery.topic.TopicRequest;
 import java.util.List;
@@ -90,14 +91,15 @@ public final class TopicRestorePages {
         if (wish.topics() == null
                 || wish.topics().isEmpty()
                 || wish.topics().stream().anyMatch(Objects::isNull)) {
-            throw new CommandFailure("no topics are named; give topics, as a list of names");
+            throw new CommandFailure(
+                    new Failure("no topics are named", "give topics, as a list of names"));
         }
         String as = Objects.requireNonNullElse(wish.as(), TopicRequest.Naming.TOPIC);
         if (wish.topics().size() > 1 && !as.contains(TopicRequest.Naming.TOPIC)) {
             throw new CommandFailure(
-                    "several topics cannot get one name; write "
-                            + TopicRequest.Naming.TOPIC
-                            + BESIDE);
+                    new Failure(
+                            "several topics cannot get one name",
+                            "write " + TopicRequest.Naming.TOPIC + BESIDE));
         }
         return TopicRequest.of(
                 new TopicRequest.Choice(wish.topics(), isSet(wish.undelete())),
@@ -149,21 +151,18 @@ public final class TopicRestorePages {
                             plan(visit, request, visit.query().target()),
                             null));
         } catch (CommandFailure e) {
+            // The place of a refusal is only the console's own broker.
+            Problem problem =
+                    e.kind() == CommandFailure.Kind.CONFLICT
+                            ? new Problem(
+                                    e.kind().status(),
+                                    e.failure().what(),
+                                    e.failure().remedy(),
+                                    e.details())
+                            : Problem.of(e);
             return visit.render(
-                    "recovery/topics",
-                    new Page(title(request), when, request, as, null, inPageWords(Problem.of(e))));
+                    "recovery/topics", new Page(title(request), when, request, as, null, problem));
         }
-    }
-
-    /// The planner speaks of the command's options.
-    private static Problem inPageWords(Problem problem) {
-        return new Problem(
-                problem.status(),
-                problem.message()
-                        .replaceFirst(": broker=\\d+$", "")
-                        .replaceFirst(" Give --as NEW.*", " Choose another name."),
-                problem.remedy().replaceFirst(": broker=\\d+$", ""),
-                problem.details());
     }
 
     private static String withoutId(String name) {

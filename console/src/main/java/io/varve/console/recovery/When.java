@@ -6,6 +6,7 @@ import io.varve.console.site.Show;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
 import io.varve.objectstore.TimeText;
+import io.varve.recovery.Failure;
 import io.varve.recovery.snapshot.Moment;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -25,7 +26,8 @@ public record When(@Nullable Instant at, @Nullable String point) {
 
     static When of(@Nullable String at, @Nullable String point, Site site) throws CommandFailure {
         if (at != null && point != null) {
-            throw new CommandFailure("at and point name two moments; give one of them");
+            throw new CommandFailure(
+                    new Failure("at and point name two moments", "give one of them"));
         }
         if (at != null && Moment.Before.named(at).isPresent()) {
             return new When(null, at.strip());

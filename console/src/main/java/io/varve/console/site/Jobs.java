@@ -3,6 +3,7 @@ package io.varve.console.site;
 
 import io.varve.admin.CommandFailure;
 import io.varve.broker.http.HttpUser;
+import io.varve.recovery.Failure;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -51,17 +52,22 @@ public final class Jobs implements AutoCloseable {
             throws CommandFailure {
         if (closed) {
             throw new CommandFailure(
-                    CommandFailure.Kind.UNAVAILABLE, "the console is stopping; try again later");
+                    CommandFailure.Kind.UNAVAILABLE,
+                    new Failure("the console is stopping", "try again later"));
         }
         if (running(kind) >= kind.runningMax()) {
             throw new CommandFailure(
                     CommandFailure.Kind.CONFLICT,
-                    "another " + kind.name() + " is running; wait for its end, or stop it");
+                    new Failure(
+                            "another " + kind.name() + " is running",
+                            "wait for its end, or stop it"));
         }
         if (newestFirst.stream().filter(Job::isRunning).count() >= RUNNING_MAX) {
             throw new CommandFailure(
                     CommandFailure.Kind.CONFLICT,
-                    RUNNING_MAX + " jobs are running; wait for the end of one, or stop one");
+                    new Failure(
+                            RUNNING_MAX + " jobs are running",
+                            "wait for the end of one, or stop one"));
         }
         newestFirst.removeAll(
                 newestFirst.stream()
@@ -98,7 +104,9 @@ public final class Jobs implements AutoCloseable {
                 .orElseThrow(() ->
                         new CommandFailure(
                                 CommandFailure.Kind.NOT_FOUND,
-                                "you have no such job here, and jobs end when their console stops; check what it has done, and start it again"));
+                                new Failure(
+                                        "you have no such job here, and jobs end when their console stops",
+                                        "check what it has done, and start it again")));
     }
 
     @Override

@@ -2,20 +2,20 @@
 package io.varve.console.site;
 
 import io.varve.admin.CommandFailure;
+import io.varve.recovery.Failure;
 import java.util.List;
 
 /// A failure as a page or the API tells it.
 ///
 /// @param remedy what to do; may be empty
 public record Problem(int status, String message, String remedy, List<String> details) {
-    /// The message of a [CommandFailure] has the remedy after its last semicolon.
+
     public static Problem of(Exception e) {
         CommandFailure failure =
                 e instanceof CommandFailure own
                         ? own
                         : new CommandFailure(String.valueOf(e.getMessage()), e);
-        String text = String.valueOf(failure.getMessage());
-        int split = text.lastIndexOf("; ");
+        Failure told = failure.failure();
         String otherwise =
                 switch (failure.kind()) {
                     case DENIED -> "ask an administrator for an ACL";
@@ -24,8 +24,8 @@ public record Problem(int status, String message, String remedy, List<String> de
                 };
         return new Problem(
                 failure.kind().status(),
-                split < 0 ? text : text.substring(0, split),
-                split < 0 ? otherwise : text.substring(split + 2),
+                told.message(),
+                told.remedy().isEmpty() ? otherwise : told.remedy(),
                 failure.details());
     }
 

@@ -12,6 +12,7 @@ import io.varve.broker.http.Route;
 import io.varve.broker.service.BrokerContext;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.governed.Priority;
+import io.varve.recovery.Failure;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
@@ -77,7 +78,9 @@ public final class Site implements AutoCloseable {
         if (clusters.isEmpty()) {
             throw new CommandFailure(
                     CommandFailure.Kind.CONFLICT,
-                    "this console has only the bucket; use the console of a broker for this");
+                    new Failure(
+                            "this console has only the bucket",
+                            "use the console of a broker for this"));
         }
         return clusters.get().open(user);
     }
@@ -165,7 +168,9 @@ public final class Site implements AutoCloseable {
                         _ -> {
                             throw new CommandFailure(
                                     CommandFailure.Kind.NOT_FOUND,
-                                    "there is no page at this address; choose one from the menu");
+                                    new Failure(
+                                            "there is no page at this address",
+                                            "choose one from the menu"));
                         }));
     }
 

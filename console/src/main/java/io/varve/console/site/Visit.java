@@ -14,6 +14,7 @@ import io.varve.broker.http.HttpAnswer;
 import io.varve.broker.http.HttpQuery;
 import io.varve.broker.http.HttpUser;
 import io.varve.manifest.whole.Json;
+import io.varve.recovery.Failure;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.util.Arrays;
@@ -80,7 +81,8 @@ public final class Visit implements AutoCloseable {
 
     public String required(String name) throws CommandFailure {
         return parameter(name)
-                .orElseThrow(() -> new CommandFailure("no value for " + name + "; give one"));
+                .orElseThrow(
+                        () -> new CommandFailure(new Failure("no value for " + name, "give one")));
     }
 
     /// Whether a box is checked, or a parameter is `true`.
@@ -105,14 +107,9 @@ public final class Visit implements AutoCloseable {
             }
         }
         throw new CommandFailure(
-                "not a valid number: "
-                        + name
-                        + "="
-                        + text.get()
-                        + "; give one from "
-                        + min
-                        + " to "
-                        + max);
+                new Failure(
+                        "not a valid number: " + name + "=" + text.get(),
+                        "give one from " + min + " to " + max));
     }
 
     /// All values of a field of the form.
@@ -132,7 +129,8 @@ public final class Visit implements AutoCloseable {
         try {
             T value = Json.STRICT.readValue(query.body(), type);
             if (value == null) {
-                throw new CommandFailure("the body is null; /api/v1/openapi.json describes it");
+                throw new CommandFailure(
+                        new Failure("the body is null", "/api/v1/openapi.json describes it"));
             }
             return value;
         } catch (IOException e) {
@@ -141,9 +139,9 @@ public final class Visit implements AutoCloseable {
                             ? json.getOriginalMessage()
                             : e.getMessage();
             throw new CommandFailure(
-                    "the body is not what this route takes: "
-                            + why
-                            + "; /api/v1/openapi.json describes it");
+                    new Failure(
+                            "the body is not what this route takes: " + why,
+                            "/api/v1/openapi.json describes it"));
         }
     }
 
@@ -151,8 +149,9 @@ public final class Visit implements AutoCloseable {
     public void requireConfirmation(String name) throws CommandFailure {
         if (!parameter("confirm").orElse("").equals(name.strip())) {
             throw new CommandFailure(
-                    "nothing was changed, because the name was not confirmed; give confirm="
-                            + name);
+                    new Failure(
+                            "nothing was changed, because the name was not confirmed",
+                            "give confirm=" + name));
         }
     }
 

@@ -10,6 +10,7 @@ import io.varve.objectstore.ForwardingObjectStore;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.memory.MemoryObjectStore;
+import io.varve.recovery.Failure;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -37,7 +38,7 @@ final class AwaitedBucket extends ForwardingObjectStore {
                     && ClusterFiles.generations(store).isEmpty()) {
                 throw new CommandFailure(
                         CommandFailure.Kind.NOT_FOUND,
-                        "the bucket holds no cluster; check the URL and its prefix");
+                        new Failure("the bucket holds no cluster", "check the URL and its prefix"));
             }
             return store;
         } catch (ObjectStoreException | CommandFailure | RuntimeException e) {

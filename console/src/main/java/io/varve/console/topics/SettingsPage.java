@@ -12,6 +12,7 @@ import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
 import io.varve.manifest.metadata.RestoreWindow;
 import io.varve.objectstore.TimeText;
+import io.varve.recovery.Failure;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -115,7 +116,8 @@ public final class SettingsPage {
         String name = Heading.named(visit, AclOperation.ALTER_CONFIGS);
         requireValues(set);
         if ((set.isEmpty() && deleted.isEmpty()) || deleted.stream().anyMatch(Objects::isNull)) {
-            throw new CommandFailure("nothing to change: " + name + "; name keys in set or delete");
+            throw new CommandFailure(
+                    new Failure("nothing to change: " + name, "name keys in set or delete"));
         }
         if (Stream.concat(set.keySet().stream(), deleted.stream())
                 .anyMatch(TopicSettings::removes)) {
@@ -129,7 +131,7 @@ public final class SettingsPage {
         for (var setting : settings.entrySet()) {
             if (setting.getValue() == null) {
                 throw new CommandFailure(
-                        "no value for " + setting.getKey() + "; give one as a string");
+                        new Failure("no value for " + setting.getKey(), "give one as a string"));
             }
         }
     }

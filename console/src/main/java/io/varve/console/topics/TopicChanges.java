@@ -9,6 +9,7 @@ import io.varve.broker.http.Route;
 import io.varve.console.site.Show;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
+import io.varve.recovery.Failure;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -68,11 +69,9 @@ public final class TopicChanges {
                         TopicConfig.LOCAL_LOG_RETENTION_MS_CONFIG)) {
             if (visit.parameter(key).filter(value -> value.matches("\\d+")).isPresent()) {
                 throw new CommandFailure(
-                        "a time without its unit: "
-                                + key
-                                + "="
-                                + visit.required(key)
-                                + "; write as in 30d, 12h or 500ms");
+                        new Failure(
+                                "a time without its unit: " + key + "=" + visit.required(key),
+                                "write as in 30d, 12h or 500ms"));
             }
             visit.parameter(key)
                     .ifPresent(value -> configs.put(key, SettingsPage.typed(key, value)));
@@ -86,12 +85,13 @@ public final class TopicChanges {
             String[] pair = line.split("=", 2);
             if (pair.length < 2) {
                 throw new CommandFailure(
-                        "not a setting: " + line + "; write KEY=VALUE, one on each line");
+                        new Failure("not a setting: " + line, "write KEY=VALUE, one on each line"));
             } else if (configs.put(
                             pair[0].strip(), SettingsPage.typed(pair[0].strip(), pair[1].strip()))
                     != null) {
                 throw new CommandFailure(
-                        "a setting is given twice: " + pair[0].strip() + "; leave one out");
+                        new Failure(
+                                "a setting is given twice: " + pair[0].strip(), "leave one out"));
             }
         }
         Topics.Created created =
@@ -120,7 +120,7 @@ public final class TopicChanges {
     private static Topics.Created create(Visit visit, Topics.Wanted wanted)
             throws CommandFailure, InterruptedException {
         if (wanted.topic() == null || wanted.topic().isEmpty()) {
-            throw new CommandFailure("no value for topic; give its name");
+            throw new CommandFailure(new Failure("no value for topic", "give its name"));
         }
         if (!visit.user().mayOnCluster(AclOperation.CREATE)) {
             visit.user().require(AclOperation.CREATE, ResourceType.TOPIC, wanted.topic());

@@ -12,6 +12,7 @@ import io.varve.console.site.Paging;
 import io.varve.console.site.Show;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
+import io.varve.recovery.Failure;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -210,10 +211,10 @@ public final class TopicList {
                 .findFirst()
                 .orElseThrow(() ->
                         new CommandFailure(
-                                "no such column: sort="
-                                        + name
-                                        + "; give one of "
-                                        + Arrays.toString(Order.values())));
+                                new Failure(
+                                        "no such column",
+                                        "sort=" + name,
+                                        "give one of " + Arrays.toString(Order.values()))));
     }
 
     private static Entry with(Entry entry, GroupLags.Topics lags) {

@@ -11,6 +11,7 @@ import io.varve.console.site.Show;
 import io.varve.console.site.Site;
 import io.varve.console.site.Visit;
 import io.varve.objectstore.TimeText;
+import io.varve.recovery.Failure;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -94,8 +95,12 @@ public final class TrimPage {
         if (kind.equals("end") == visit.parameter("value").isPresent()) {
             throw new CommandFailure(
                     kind.equals("end")
-                            ? "all records need no time or offset; leave that field empty, or choose what it is"
-                            : "no " + kind + " was given; give one, or choose all records");
+                            ? new Failure(
+                                    "all records need no time or offset",
+                                    "leave that field empty, or choose what it is")
+                            : new Failure(
+                                    "no " + kind + " was given",
+                                    "give one, or choose all records"));
         }
         Trims.Before before =
                 switch (kind) {
@@ -107,9 +112,10 @@ public final class TrimPage {
                     case "end" -> new Trims.Before.End();
                     default ->
                             throw new CommandFailure(
-                                    "not a way to trim: before="
-                                            + kind
-                                            + "; give offset, time or end");
+                                    new Failure(
+                                            "not a way to trim",
+                                            "before=" + kind,
+                                            "give offset, time or end"));
                 };
         List<Integer> partitions = new ArrayList<>();
         for (String each :
@@ -118,7 +124,9 @@ public final class TrimPage {
                         .orElse(new String[0])) {
             if (!each.matches("\\d{1,9}")) {
                 throw new CommandFailure(
-                        "not the number of a partition: '" + each + "'; write as in 0, 2, 5");
+                        new Failure(
+                                "not the number of a partition: '" + each + "'",
+                                "write as in 0, 2, 5"));
             }
             partitions.add(Integer.valueOf(each));
         }
@@ -137,7 +145,8 @@ public final class TrimPage {
         for (String each : visit.required("cuts").split(" ", -1)) {
             Matcher cut = CUTS.matcher(each);
             if (!cut.matches()) {
-                throw new CommandFailure("the form is damaged; look at a new preview");
+                throw new CommandFailure(
+                        new Failure("the form is damaged", "look at a new preview"));
             }
             offsets.put(Integer.valueOf(cut.group(1)), Long.valueOf(cut.group(2)));
         }
@@ -161,7 +170,7 @@ public final class TrimPage {
         if (order.beforeOffsets() == null
                 || order.beforeOffsets().values().stream().anyMatch(Objects::isNull)) {
             throw new CommandFailure(
-                    "no value for beforeOffsets; give an offset for each partition");
+                    new Failure("no value for beforeOffsets", "give an offset for each partition"));
         }
         return new Trims(visit.cluster()).run(name, order);
     }

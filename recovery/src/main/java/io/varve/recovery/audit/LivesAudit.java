@@ -10,6 +10,7 @@ import io.varve.manifest.key.ObjectName;
 import io.varve.manifest.whole.WholeObjects;
 import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.Finding.Kind;
 import io.varve.recovery.Finding.Severity;
 import io.varve.recovery.RecoveryException;
@@ -51,9 +52,10 @@ final class LivesAudit {
         }
         if (clusterId == null && named.isEmpty()) {
             throw new RecoveryException(
-                    "bucket holds no cluster: bucket="
-                            + pass.store().url()
-                            + ", missing=varve.json; check the URL and its prefix");
+                    new Failure(
+                            "bucket holds no cluster",
+                            "bucket=" + pass.store().url() + ", missing=varve.json",
+                            "check the URL and its prefix"));
         }
         missingClaims();
         int current = current();

@@ -11,6 +11,7 @@ import io.varve.manifest.whole.PutOnce;
 import io.varve.manifest.whole.WholeObjects;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -125,7 +126,8 @@ public final class ClusterCopy {
                 case Standby _, Journals _ -> options.await(PAUSE.multipliedBy(round));
             }
         }
-        throw new RecoveryException("another process copies into the target; stop one of the two");
+        throw new RecoveryException(
+                new Failure("another process copies into the target", "stop one of the two"));
     }
 
     /// One pass of a follower. After a failure the target is as it was, and a later pass may
@@ -232,12 +234,14 @@ public final class ClusterCopy {
             }
         }
         throw new RecoveryException(
-                "the source is not whole, so the copy stays as it was: findings="
-                        + losses.size()
-                        + ", first="
-                        + losses.getFirst()
-                        + (problems.isEmpty() ? "" : ", " + problems.getFirst())
-                        + "; run `varve bucket repair` on the source, or copy with --accept-loss");
+                new Failure(
+                        "the source is not whole, so the copy stays as it was",
+                        "findings="
+                                + losses.size()
+                                + ", first="
+                                + losses.getFirst()
+                                + (problems.isEmpty() ? "" : ", " + problems.getFirst()),
+                        "run `varve bucket repair` on the source, or copy with --accept-loss"));
     }
 
     private CopyTarget take(CopySource source, CopyLog log, boolean mayBeInterrupted)
@@ -268,7 +272,9 @@ public final class ClusterCopy {
         if (WholeObjects.putOnce(to, BucketKeys.varveJson(), UnfinishedCopy.encode(from.url()))
                 instanceof PutOnce.Theirs<?>) {
             throw new RecoveryException(
-                    "somebody else has begun to use the target; name an empty bucket or prefix");
+                    new Failure(
+                            "somebody else has begun to use the target",
+                            "name an empty bucket or prefix"));
         }
         long earlierMs = CopyLog.of(from).map(log -> log.state().origin().sinceMs()).orElse(0L);
         return CopyLog.begin(

@@ -12,6 +12,7 @@ import io.varve.manifest.whole.WholeObjects;
 import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.copy.ObjectCopier.Job;
 import io.varve.recovery.copy.ObjectCopier.There;
@@ -127,11 +128,10 @@ final class FullPass {
         String key = object.key();
         if (object.bytes() > STORED_BYTES_MAX) {
             throw new RecoveryException(
-                    "an object is too large to be Varve's: key="
-                            + key
-                            + ", bytes="
-                            + object.bytes()
-                            + "; move it out of the prefix");
+                    new Failure(
+                            "an object is too large to be Varve's",
+                            "key=" + key + ", bytes=" + object.bytes(),
+                            "move it out of the prefix"));
         }
         if (copy == null && !cutoff.includes(object)) {
             sawLater = true;

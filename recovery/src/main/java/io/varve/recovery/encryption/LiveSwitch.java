@@ -8,6 +8,7 @@ import io.varve.manifest.encryption.MasterKey;
 import io.varve.manifest.encryption.SwitchFiles;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -46,9 +47,12 @@ public final class LiveSwitch {
         List<String> missing = await(EncryptionStage.WAITING, ANSWER_LIMIT);
         if (!missing.isEmpty()) {
             throw new RecoveryException(
-                    "nothing was encrypted, because not every broker has shown that it has the key: brokers="
-                            + missing
-                            + " (node.id and a random name); restart each with this version and object-store.encryption-key-file, then run this again; a stopped broker counts for 90 s");
+                    new Failure(
+                            "nothing was encrypted, because not every broker has shown that it has the key",
+                            "brokers="
+                                    + missing
+                                    + " (node.id and a random name); restart each with this version and object-store.encryption-key-file, then run this again",
+                            "a stopped broker counts for 90 s"));
         }
         return KeyRing.create(bucket, master, clock);
     }
@@ -62,9 +66,10 @@ public final class LiveSwitch {
             List<String> missing = await(EncryptionStage.ENCRYPTING, DEATH_LIMIT);
             if (!missing.isEmpty()) {
                 throw new RecoveryException(
-                        "the bucket is switched, but not every broker encrypts: brokers="
-                                + missing
-                                + " (node.id and a random name); restart each with object-store.encryption-key-file, then run this again");
+                        new Failure(
+                                "the bucket is switched, but not every broker encrypts",
+                                "brokers=" + missing + " (node.id and a random name)",
+                                "restart each with object-store.encryption-key-file, then run this again"));
             }
             older.encrypt();
         }

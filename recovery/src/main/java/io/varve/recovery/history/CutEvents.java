@@ -198,21 +198,23 @@ final class CutEvents {
     }
 
     private Event event(Key key, Joined moves) {
-        String what =
-                "offsets="
-                        + moves.offsets
-                        + ", partitions="
-                        + moves.partitions.size()
-                        + (moves.topics.size() == 1 ? "" : ", topics=" + moves.topics.size())
-                        + switch (key.kind()) {
-                            case RECORDS_DELETED -> ", by DeleteRecords";
+        List<Part> parts = new ArrayList<>();
+        parts.add(new Part.Count(moves.offsets, "offset"));
+        parts.add(new Part.Count(moves.partitions.size(), "partition"));
+        if (moves.topics.size() > 1) {
+            parts.add(new Part.Count(moves.topics.size(), "topic"));
+        }
+        parts.add(
+                new Part.Words(
+                        switch (key.kind()) {
+                            case RECORDS_DELETED -> "by DeleteRecords";
                             case RECORDS_EXPIRED ->
-                                    key.timeMs() == 0
-                                            ? ", by retention"
-                                            : ", by the changed retention";
-                            default -> ", by retention or DeleteRecords";
-                        }
-                        + (moves.rough ? ", within minutes after this time" : "");
+                                    key.timeMs() == 0 ? "by retention" : "by the changed retention";
+                            default -> "by retention or DeleteRecords";
+                        }));
+        if (moves.rough) {
+            parts.add(new Part.Words("within minutes after this time"));
+        }
         Instant first = Instant.ofEpochMilli(moves.firstMs);
         return new Event(
                 first,
@@ -221,7 +223,7 @@ final class CutEvents {
                 null,
                 null,
                 null,
-                what,
+                parts,
                 1,
                 Instant.ofEpochMilli(moves.lastMs),
                 moves.offsets,

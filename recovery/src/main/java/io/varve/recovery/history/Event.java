@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// @param topic, group null when it is not about exactly one
 /// @param setting null unless one was changed
 /// @param stretch null unless one was left out
-/// @param what for people
+/// @param parts describe it for people
 /// @param count how many it stands for, the last of them at `lastTime`
 /// @param offsets how many were cut off
 /// @param before a time that restores to the state before it
@@ -35,7 +36,7 @@ public record Event(
         @Nullable String group,
         @Nullable Setting setting,
         HiddenStretch.@Nullable Times stretch,
-        String what,
+        List<Part> parts,
         long count,
         Instant lastTime,
         long offsets,
@@ -98,6 +99,10 @@ public record Event(
                 + HexFormat.of().toHexDigits((int) subject.getValue());
     }
 
+    public String what() {
+        return parts.stream().map(Part::text).collect(Collectors.joining(", "));
+    }
+
     /// Empty when the text is no [#id].
     public static Optional<Instant> timeOf(String id) {
         Matcher parts = ID.matcher(id.strip());
@@ -108,15 +113,26 @@ public record Event(
 
     /// One thing. A tick that is complete a millisecond earlier cannot have it.
     static Event at(
-            long timeMs, Kind kind, @Nullable String topic, @Nullable String group, String what) {
+            long timeMs, Kind kind, @Nullable String topic, @Nullable String group, Part... parts) {
         Instant time = Instant.ofEpochMilli(timeMs);
         return new Event(
-                time, kind, topic, group, null, null, what, 1, time, 0, time.minusMillis(1), null);
+                time,
+                kind,
+                topic,
+                group,
+                null,
+                null,
+                List.of(parts),
+                1,
+                time,
+                0,
+                time.minusMillis(1),
+                null);
     }
 
     Event with(Setting changed) {
         return new Event(
-                time, kind, topic, group, changed, stretch, what, count, lastTime, offsets, before,
+                time, kind, topic, group, changed, stretch, parts, count, lastTime, offsets, before,
                 cut);
     }
 
@@ -128,7 +144,7 @@ public record Event(
                 group,
                 setting,
                 hidden.times(),
-                what,
+                parts,
                 count,
                 lastTime,
                 hidden.offsets(),
@@ -138,13 +154,13 @@ public record Event(
 
     Event withBefore(Instant earlier) {
         return new Event(
-                time, kind, topic, group, setting, stretch, what, count, lastTime, offsets, earlier,
-                cut);
+                time, kind, topic, group, setting, stretch, parts, count, lastTime, offsets,
+                earlier, cut);
     }
 
     Event with(Moment.Before tick) {
         return new Event(
-                time, kind, topic, group, setting, stretch, what, count, lastTime, offsets, before,
+                time, kind, topic, group, setting, stretch, parts, count, lastTime, offsets, before,
                 tick);
     }
 
@@ -157,7 +173,7 @@ public record Event(
                 group,
                 setting,
                 stretch,
-                what,
+                parts,
                 count + later.count,
                 Collections.max(List.of(lastTime, later.lastTime)),
                 offsets + later.offsets,

@@ -46,7 +46,7 @@ final class GroupEvents {
 
     /// What one batch has done to one group.
     private static final class Change {
-        private final Map<TopicPartition, String> resets = new LinkedHashMap<>();
+        private final Map<TopicPartition, Part> resets = new LinkedHashMap<>();
         private final Set<TopicPartition> removed = new HashSet<>();
         private boolean ended;
         private boolean begun;
@@ -178,7 +178,11 @@ final class GroupEvents {
                         || (now.offset() > before.offset()
                                 && isOfTool(key.group(), before, now)))) {
             change.resets.put(
-                    partition, partition + ": " + before.offset() + " -> " + now.offset());
+                    partition,
+                    new Part.Change(
+                            partition.toString(),
+                            Long.toString(before.offset()),
+                            Long.toString(now.offset())));
         }
     }
 
@@ -192,7 +196,8 @@ final class GroupEvents {
                             Event.Kind.GROUP_DELETED,
                             null,
                             group,
-                            "deleted or expired, offsets=" + change.removed.size()));
+                            new Part.Words("deleted or expired"),
+                            new Part.Count(change.removed.size(), "offset")));
         } else if (!change.removed.isEmpty()) {
             events.add(
                     Event.at(
@@ -200,19 +205,23 @@ final class GroupEvents {
                             Event.Kind.OFFSETS_DELETED,
                             topicOf(change.removed),
                             group,
-                            "deleted, expired, or gone with their topic, offsets="
-                                    + change.removed.size()));
+                            new Part.Words("deleted, expired, or gone with their topic"),
+                            new Part.Count(change.removed.size(), "offset")));
         }
         if (!change.resets.isEmpty()) {
             int more = change.resets.size() - 1;
+            Part first = change.resets.values().iterator().next();
             events.add(
                     Event.at(
                             timeMs,
                             Event.Kind.GROUP_RESET,
                             topicOf(change.resets.keySet()),
                             group,
-                            change.resets.values().iterator().next()
-                                    + (more == 0 ? "" : ", and more partitions: " + more)));
+                            more == 0
+                                    ? new Part[] {first}
+                                    : new Part[] {
+                                        first, new Part.Words("and more partitions: " + more)
+                                    }));
         }
     }
 

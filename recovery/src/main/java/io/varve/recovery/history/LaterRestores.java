@@ -8,6 +8,7 @@ import io.varve.manifest.metadata.MountRow;
 import io.varve.manifest.metadata.RestoredRow;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.snapshot.BucketSnapshot;
 import io.varve.recovery.snapshot.Lineage;
@@ -48,9 +49,10 @@ public record LaterRestores(Map<PartitionId, Long> ends, MetadataImage present) 
                     ClusterFiles.cut(store, later)
                             .orElseThrow(() ->
                                     new RecoveryException(
-                                            "cut is gone: generation="
-                                                    + later
-                                                    + "; run `varve bucket repair`"));
+                                            new Failure(
+                                                    "cut is gone",
+                                                    "generation=" + later,
+                                                    "run `varve bucket repair`")));
             cut.partitions().forEach(row -> ends.merge(row.id(), row.endOffset(), Math::min));
             if (later == now) {
                 now = cut.fromGeneration();

@@ -115,7 +115,8 @@ final class MetadataEvents {
                             Event.Kind.TOPIC_CREATED,
                             name,
                             null,
-                            "id=" + id + ", partitions=" + partitions.getOrDefault(id, 0)));
+                            new Part.TopicId(id),
+                            new Part.Count(partitions.getOrDefault(id, 0), "partition")));
         });
         partitions.keySet().removeAll(created.keySet());
         partitions.forEach((id, more) ->
@@ -125,7 +126,7 @@ final class MetadataEvents {
                                 Event.Kind.TOPIC_GROWN,
                                 names.get(id),
                                 null,
-                                "more partitions: " + more)));
+                                new Part.Words("more partitions: " + more))));
     }
 
     private static List<HiddenStretch> leftOut(List<ApiMessage> records) {
@@ -149,12 +150,8 @@ final class MetadataEvents {
     }
 
     private void add(long timeMs, HiddenStretch stretch) {
-        String what =
-                "offsets="
-                        + stretch.offsets()
-                        + ", partitions="
-                        + stretch.partitions().size()
-                        + ", written from "
+        String when =
+                "written from "
                         + Instant.ofEpochMilli(stretch.times().fromMs())
                         + " until "
                         + Instant.ofEpochMilli(stretch.times().untilMs());
@@ -164,7 +161,9 @@ final class MetadataEvents {
                                 Event.Kind.RECORDS_LEFT_OUT,
                                 names.get(stretch.topicId()),
                                 null,
-                                what)
+                                new Part.Count(stretch.offsets(), "offset"),
+                                new Part.Count(stretch.partitions().size(), "partition"),
+                                new Part.Words(when))
                         .with(stretch));
     }
 
@@ -172,7 +171,7 @@ final class MetadataEvents {
         String name = Objects.requireNonNullElse(names.remove(id), id.toString());
         configs.remove(new ConfigResource(ConfigResource.Type.TOPIC, name));
         partitionCounts.remove(id);
-        batch.add(Event.at(timeMs, Event.Kind.TOPIC_DELETED, name, null, "id=" + id));
+        batch.add(Event.at(timeMs, Event.Kind.TOPIC_DELETED, name, null, new Part.TopicId(id)));
         return name;
     }
 
@@ -226,12 +225,10 @@ final class MetadataEvents {
                                 Event.Kind.SETTING_CHANGED,
                                 ofTopic ? name : null,
                                 type == ConfigResource.Type.GROUP ? name : null,
-                                whose
-                                        + setting.name()
-                                        + ": "
-                                        + Objects.requireNonNullElse(setting.from(), "(default)")
-                                        + " -> "
-                                        + Objects.requireNonNullElse(setting.to(), "(default)"))
+                                new Part.Change(
+                                        whose + setting.name(),
+                                        Objects.requireNonNullElse(setting.from(), "(default)"),
+                                        Objects.requireNonNullElse(setting.to(), "(default)")))
                         .with(setting));
     }
 

@@ -4,6 +4,7 @@ package io.varve.recovery.history;
 import io.varve.manifest.batch.BatchHeader;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.Finding;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.content.PartitionPlan;
@@ -71,9 +72,10 @@ public record PastOffsets(String group, String knownAt, List<Committed> offsets)
                         .findFirst();
         if (lost.isPresent()) {
             throw new RecoveryException(
-                    "the group offsets of that time are not whole in the bucket: "
-                            + lost.get().message()
-                            + "; run `varve audit`");
+                    new Failure(
+                            "the group offsets of that time are not whole in the bucket: "
+                                    + lost.get().message(),
+                            "run `varve audit`"));
         }
         List<PartitionPlan> partitions = span.offsetPartitions();
         if (partitions.isEmpty()) {

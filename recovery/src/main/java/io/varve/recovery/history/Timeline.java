@@ -101,12 +101,15 @@ public record Timeline(
                                 Event.Kind.CLUSTER_RESTORED,
                                 null,
                                 null,
-                                "generation "
-                                        + generation.number()
-                                        + " begins from "
-                                        + (generation.wentBack() ? "an earlier moment" : "the end")
-                                        + " of generation "
-                                        + generation.from()));
+                                new Part.Words(
+                                        "generation "
+                                                + generation.number()
+                                                + " begins from "
+                                                + (generation.wentBack()
+                                                        ? "an earlier moment"
+                                                        : "the end")
+                                                + " of generation "
+                                                + generation.from())));
             }
             if ((ended == null || !ended.isBefore(events.query().since()))
                     && (generation.began() == null || !generation.began().isAfter(asked.until()))) {

@@ -12,6 +12,7 @@ import io.varve.manifest.whole.PutOnce;
 import io.varve.manifest.whole.WholeObjects;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import java.time.Duration;
 import java.time.Instant;
@@ -71,9 +72,9 @@ public final class PointMaker {
             } catch (CorruptObjectException | ObjectStoreException.NotFound | Overtaken e) {
                 if (attempt == ATTEMPTS_MAX) {
                     throw new RecoveryException(
-                            "no restore point was made: "
-                                    + e.getMessage()
-                                    + "; run it again, and `varve audit` if this stays");
+                            new Failure(
+                                    "no restore point was made: " + e.getMessage(),
+                                    "run it again, and `varve audit` if this stays"));
                 }
             }
         }
@@ -101,21 +102,23 @@ public final class PointMaker {
         }
         if (all.size() >= POINTS_MAX) {
             throw new RecoveryException(
-                    "too many restore points: limit="
-                            + POINTS_MAX
-                            + "; drop one, `varve restore-point list` shows them");
+                    new Failure(
+                            "too many restore points",
+                            "limit=" + POINTS_MAX,
+                            "drop one, `varve restore-point list` shows them"));
         }
     }
 
     private RecoveryException exists(ObjectName.RestorePoint other) throws ObjectStoreException {
         return new RecoveryException(
-                "restore point exists: "
-                        + other.name()
-                        + PointSummary.read(store, other)
-                                .map(PointSummary::time)
-                                .map(time -> ", of " + time)
-                                .orElse("")
-                        + "; choose another name, or drop that one first");
+                new Failure(
+                        "restore point exists: "
+                                + other.name()
+                                + PointSummary.read(store, other)
+                                        .map(PointSummary::time)
+                                        .map(time -> ", of " + time)
+                                        .orElse(""),
+                        "choose another name, or drop that one first"));
     }
 
     private RestorePoint attempt(@Nullable String name, @Nullable Duration lifetime)
@@ -124,9 +127,10 @@ public final class PointMaker {
         Optional<String> noTick = ticks.takeNow();
         if (noTick.isPresent()) {
             throw new RecoveryException(
-                    "no restore point was made, because the cluster cannot take a tick: "
-                            + noTick.get()
-                            + "; `varve cluster health` shows why");
+                    new Failure(
+                            "no restore point was made, because the cluster cannot take a tick: "
+                                    + noTick.get(),
+                            "`varve cluster health` shows why"));
         }
         TickObjects.Found found = new TickObjects(store, metadataShard).find();
         long timeMs = found.tick().timeMs();

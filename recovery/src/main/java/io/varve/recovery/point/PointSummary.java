@@ -8,6 +8,7 @@ import io.varve.manifest.hold.RestorePoint;
 import io.varve.manifest.key.ObjectName;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -74,11 +75,11 @@ public record PointSummary(
                 .findFirst()
                 .orElseThrow(() ->
                         new RecoveryException(
-                                "no such restore point: "
-                                        + name
-                                        + (all.isEmpty()
-                                                ? "; there is none"
-                                                : "; there are "
+                                new Failure(
+                                        "no such restore point: " + name,
+                                        all.isEmpty()
+                                                ? "there is none"
+                                                : "there are "
                                                         + all.stream()
                                                                 .map(ObjectName.RestorePoint::name)
                                                                 .collect(

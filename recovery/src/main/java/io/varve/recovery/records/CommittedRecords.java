@@ -13,6 +13,7 @@ import io.varve.manifest.state.AbortedTxn;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.ParallelReads;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.content.PartitionPlan;
 import io.varve.recovery.topic.AbortedTransactions;
@@ -242,10 +243,11 @@ public final class CommittedRecords implements AutoCloseable {
                     "topic=" + plan.topicName() + ", partition=" + plan.id().partition() + ": ";
             if (!source.acceptLoss()) {
                 throw new RecoveryException(
-                        "the export is not complete, records cannot be read: "
-                                + where
-                                + why
-                                + "; `varve bucket repair` may help, and --accept-loss exports the rest");
+                        new Failure(
+                                "the export is not complete, records cannot be read: "
+                                        + where
+                                        + why,
+                                "`varve bucket repair` may help, and --accept-loss exports the rest"));
             }
             lost.accept(fact + ": " + where + why);
         }

@@ -11,6 +11,7 @@ import io.varve.manifest.whole.WholeObjects;
 import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.snapshot.BucketSurvey;
 import io.varve.recovery.snapshot.Lineage;
@@ -44,16 +45,18 @@ public final class LivingBrokers {
             Duration age = Duration.between(sign.lastModified(), now);
             if (age.compareTo(limit) < 0) {
                 throw new RecoveryException(
-                        fact
-                                + ": generation="
-                                + generation
-                                + ", broker="
-                                + describe(store, sign.key())
-                                + ", lastSignOfLife="
-                                + age.toSeconds()
-                                + " s ago; stop it and wait until "
-                                + limit.toSeconds()
-                                + " s have passed, or run with --force if you know that no broker runs");
+                        new Failure(
+                                fact,
+                                "generation="
+                                        + generation
+                                        + ", broker="
+                                        + describe(store, sign.key())
+                                        + ", lastSignOfLife="
+                                        + age.toSeconds()
+                                        + " s ago",
+                                "stop it and wait until "
+                                        + limit.toSeconds()
+                                        + " s have passed, or run with --force if you know that no broker runs"));
             }
         }
     }

@@ -12,6 +12,7 @@ import io.varve.manifest.key.BucketKeys;
 import io.varve.manifest.whole.PutOnce;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.Finding;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.content.PartitionPlan;
@@ -120,13 +121,15 @@ public final class LostShard {
                         .findFirst();
         if (damage.isPresent()) {
             throw new RecoveryException(
-                    "the bucket lacks what the shard needs: shard="
-                            + shard.shard()
-                            + ", key="
-                            + damage.get().key()
-                            + ", "
-                            + damage.get().message()
-                            + "; run `varve bucket repair`. If that cannot mend it, restore the whole cluster with --accept-loss");
+                    new Failure(
+                            "the bucket lacks what the shard needs",
+                            "shard="
+                                    + shard.shard()
+                                    + ", key="
+                                    + damage.get().key()
+                                    + ", "
+                                    + damage.get().message(),
+                            "run `varve bucket repair`. If that cannot mend it, restore the whole cluster with --accept-loss"));
         }
     }
 

@@ -20,6 +20,7 @@ import io.varve.objectstore.BackgroundRead;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.ParallelReads;
+import io.varve.recovery.Failure;
 import io.varve.recovery.Finding;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.snapshot.BucketSurvey;
@@ -219,13 +220,15 @@ public final class RecoveryRun {
         List<Finding> lost = plan.lost();
         if (!lost.isEmpty() && !options.acceptLoss()) {
             throw new RecoveryException(
-                    "not everything can be restored: findings="
-                            + lost.size()
-                            + ", first="
-                            + lost.getFirst().kind().label()
-                            + ": "
-                            + lost.getFirst().message()
-                            + "; `varve recover plan` lists them all, --accept-loss restores the rest");
+                    new Failure(
+                            "not everything can be restored",
+                            "findings="
+                                    + lost.size()
+                                    + ", first="
+                                    + lost.getFirst().kind().label()
+                                    + ": "
+                                    + lost.getFirst().message(),
+                            "`varve recover plan` lists them all, --accept-loss restores the rest"));
         }
     }
 
@@ -399,9 +402,9 @@ public final class RecoveryRun {
                     plan.first().lastFrameTimeMs());
         } catch (CorruptObjectException e) {
             throw new RecoveryException(
-                    "a journal that must be copied is damaged: "
-                            + e.getMessage()
-                            + "; restore it from an old version or a backup, or run with --ignore-ticks");
+                    new Failure(
+                            "a journal that must be copied is damaged: " + e.getMessage(),
+                            "restore it from an old version or a backup, or run with --ignore-ticks"));
         }
     }
 
@@ -450,13 +453,15 @@ public final class RecoveryRun {
         Optional<String> withdrawn = Optional.ofNullable(decided.withdrawn());
         if (withdrawn.isPresent()) {
             throw new RecoveryException(
-                    "generation was withdrawn: generation="
-                            + plan.target()
-                            + ", by="
-                            + decided.createdBy()
-                            + ", reason="
-                            + withdrawn.get()
-                            + "; run again to claim the next one");
+                    new Failure(
+                            "generation was withdrawn",
+                            "generation="
+                                    + plan.target()
+                                    + ", by="
+                                    + decided.createdBy()
+                                    + ", reason="
+                                    + withdrawn.get(),
+                            "run again to claim the next one"));
         }
         progress.done("start written: generation=" + plan.target());
         return RecoveryReport.of(

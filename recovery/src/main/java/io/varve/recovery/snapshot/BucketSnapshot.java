@@ -14,6 +14,7 @@ import io.varve.manifest.metadata.Tick;
 import io.varve.objectstore.BackgroundRead;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.Finding;
 import io.varve.recovery.Finding.Kind;
 import io.varve.recovery.Finding.Severity;
@@ -401,7 +402,9 @@ public final class BucketSnapshot {
                         .findFirst();
         if (damage.isPresent()) {
             throw new RecoveryException(
-                    damage.get().message() + "; `varve bucket repair` may help");
+                    new Failure(
+                            String.valueOf(damage.get().message()),
+                            "`varve bucket repair` may help"));
         }
         return starts;
     }

@@ -14,6 +14,7 @@ import io.varve.manifest.whole.WholeObjects;
 import io.varve.objectstore.BackgroundRead;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -84,9 +85,10 @@ public record Lineage(
                 (told.isPresent() ? told : ClusterFiles.identityInJournals(store))
                         .orElseThrow(() ->
                                 new RecoveryException(
-                                        "bucket holds no cluster: bucket="
-                                                + store.url()
-                                                + ", missing=varve.json; check the URL and its prefix"));
+                                        new Failure(
+                                                "bucket holds no cluster",
+                                                "bucket=" + store.url() + ", missing=varve.json",
+                                                "check the URL and its prefix")));
         if (generations.isEmpty()) {
             throw new RecoveryException(
                     "cluster was never founded: bucket="
@@ -105,9 +107,10 @@ public record Lineage(
             }
             if (cut.isEmpty() && isOpened(store, generation)) {
                 throw new RecoveryException(
-                        "cut of a generation that was opened is gone: key="
-                                + BucketKeys.cut(generation)
-                                + "; run `varve bucket repair`, or restore it from an old version or a backup");
+                        new Failure(
+                                "cut of a generation that was opened is gone",
+                                "key=" + BucketKeys.cut(generation),
+                                "run `varve bucket repair`, or restore it from an old version or a backup"));
             }
             if (cut.isEmpty() && unfinished.isEmpty() && generation == generations.getLast()) {
                 unfinished = readable(store, generation);

@@ -17,6 +17,7 @@ import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.ParallelReads;
+import io.varve.recovery.Failure;
 import io.varve.recovery.Finding;
 import io.varve.recovery.Finding.Kind;
 import io.varve.recovery.Finding.Severity;
@@ -75,11 +76,13 @@ final class PastHistory {
         if (metadata.history().endIndex() != place.metadataEnd()
                 || metadata.history().ticks().isEmpty()) {
             throw new RecoveryException(
-                    "the metadata of that tick is missing or damaged: prefix="
-                            + BucketKeys.shardPrefix(ofMetadata)
-                            + ", index="
-                            + place.metadataEnd()
-                            + "; `varve recover list` shows what can be restored");
+                    new Failure(
+                            "the metadata of that tick is missing or damaged",
+                            "prefix="
+                                    + BucketKeys.shardPrefix(ofMetadata)
+                                    + ", index="
+                                    + place.metadataEnd(),
+                            "`varve recover list` shows what can be restored"));
         }
         MetadataFold fold = Objects.requireNonNull(metadata.history().metadata());
         listing.begin(fold.image());

@@ -13,6 +13,7 @@ import io.varve.manifest.whole.WholeObjects;
 import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import java.time.Duration;
 import java.time.Instant;
@@ -142,9 +143,10 @@ public final class TickFinder {
                         : Optional.empty();
         if (meant.isEmpty()) {
             throw new RecoveryException(
-                    "the restore window has no such cut: cut="
-                            + record.name()
-                            + "; `varve recover list` shows what can be restored");
+                    new Failure(
+                            "the restore window has no such cut",
+                            "cut=" + record.name(),
+                            "`varve recover list` shows what can be restored"));
         }
         found.put(meant.get().place(), meant.get().tick());
         return meant.get().place();
@@ -155,15 +157,13 @@ public final class TickFinder {
         List<String> points =
                 MarkerStore.pointNames(store).stream().map(ObjectName.RestorePoint::name).toList();
         return new RecoveryException(
-                fact
-                        + ": time="
-                        + time
-                        + values
-                        + "; "
-                        + restorable().map(RestorableTimes::text).orElse("no time can be restored")
-                        + (points.isEmpty()
-                                ? ""
-                                : "; restore points: " + String.join(", ", points)));
+                new Failure(
+                        fact,
+                        "time=" + time + values,
+                        restorable().map(RestorableTimes::text).orElse("no time can be restored")
+                                + (points.isEmpty()
+                                        ? ""
+                                        : "; restore points: " + String.join(", ", points))));
     }
 
     Optional<RestorableTimes> restorable() throws ObjectStoreException, RecoveryException {
@@ -259,14 +259,15 @@ public final class TickFinder {
                 points.stream().filter(point -> point.name().equals(name)).findFirst().orElse(null);
         if (named == null) {
             throw new RecoveryException(
-                    "the bucket has no such restore point: name="
-                            + name
-                            + ", points="
-                            + points.stream().map(ObjectName.RestorePoint::name).toList()
-                            + "; "
-                            + restorable()
+                    new Failure(
+                            "the bucket has no such restore point",
+                            "name="
+                                    + name
+                                    + ", points="
+                                    + points.stream().map(ObjectName.RestorePoint::name).toList(),
+                            restorable()
                                     .map(RestorableTimes::text)
-                                    .orElse("no time can be restored"));
+                                    .orElse("no time can be restored")));
         }
         RestorePoint point =
                 MarkerCodec.restorePoint(WholeObjects.read(store, named.key()), named.key());

@@ -19,6 +19,7 @@ import io.varve.objectstore.ObjectInfo;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.ParallelReads;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -157,22 +158,26 @@ final class TickLog {
             throws ObjectStoreException, RecoveryException {
         if (!stretch.whole() && !stretch.reached().isAfter(time)) {
             throw new RecoveryException(
-                    "the metadata's journals of that time are missing or damaged: prefix="
-                            + BucketKeys.journalPrefix(shard)
-                            + ", readableUntil="
-                            + stretch.reached()
-                            + "; `varve recover list` shows what can be restored");
+                    new Failure(
+                            "the metadata's journals of that time are missing or damaged",
+                            "prefix="
+                                    + BucketKeys.journalPrefix(shard)
+                                    + ", readableUntil="
+                                    + stretch.reached(),
+                            "`varve recover list` shows what can be restored"));
         }
         for (Twice times : stretch.twice()) {
             if (!time.isBefore(times.from()) && !time.isAfter(times.until())) {
                 throw new RecoveryException(
-                        "the controller's clock was set back, so this time names two moments: time="
-                                + time
-                                + ", from="
-                                + times.from()
-                                + ", until="
-                                + times.until()
-                                + "; give a time outside of these, a restore point, or none for the newest state");
+                        new Failure(
+                                "the controller's clock was set back, so this time names two moments",
+                                "time="
+                                        + time
+                                        + ", from="
+                                        + times.from()
+                                        + ", until="
+                                        + times.until(),
+                                "give a time outside of these, a restore point, or none for the newest state"));
             }
         }
         Optional<Found> own =

@@ -4,6 +4,7 @@ package io.varve.recovery.topic;
 import io.varve.manifest.partition.SegmentEntry;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.Finding;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.content.TopicPlan;
@@ -124,7 +125,9 @@ public final class TopicGroups {
         Optional<Finding> damage = read.findings().stream().filter(Finding::isLoss).findFirst();
         if (damage.isPresent()) {
             throw new RecoveryException(
-                    damage.get().message() + "; `varve bucket repair` may help");
+                    new Failure(
+                            String.valueOf(damage.get().message()),
+                            "`varve bucket repair` may help"));
         }
         Map<String, Uuid> ids = new HashMap<>();
         topics.forEach(topic -> ids.put(topic.name(), topic.id()));

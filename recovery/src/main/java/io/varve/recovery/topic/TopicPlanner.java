@@ -7,6 +7,7 @@ import io.varve.manifest.checkpoint.ShardCheckpoint.ClosedPartition;
 import io.varve.manifest.metadata.ClusterSettings;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.Finding;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.content.PartitionPlan;
@@ -77,11 +78,11 @@ public final class TopicPlanner {
 
     static RecoveryException notDeleted(String name) {
         return new RecoveryException(
-                "topic is not deleted: "
-                        + name
-                        + "; `varve recover run --topic "
-                        + name
-                        + " --as NEW` makes a copy, and with --at TIME --in-place takes it back");
+                new Failure(
+                        "topic is not deleted: " + name,
+                        "`varve recover run --topic "
+                                + name
+                                + " --as NEW` makes a copy, and with --at TIME --in-place takes it back"));
     }
 
     /// A deleted topic: what its shards still know, and what they closed.
@@ -142,15 +143,18 @@ public final class TopicPlanner {
                         sources.putIfAbsent(source.topic().id(), source);
                     } else if (!Choice.isPattern(wanted)) {
                         throw new RecoveryException(
-                                source.topic().mountNote() + "; use that bucket, or `varve mount`");
+                                new Failure(
+                                        String.valueOf(source.topic().mountNote()),
+                                        "use that bucket, or `varve mount`"));
                     }
                 }
             }
             if (sources.isEmpty()) {
                 throw new RecoveryException(
-                        "only mounted topics match, and they have no records in this bucket: patterns="
-                                + request.choice().names()
-                                + "; use their writer's bucket");
+                        new Failure(
+                                "only mounted topics match, and they have no records in this bucket",
+                                "patterns=" + request.choice().names(),
+                                "use their writer's bucket"));
             }
             return List.copyOf(sources.values());
         }
@@ -186,30 +190,35 @@ public final class TopicPlanner {
             }
             if (living.isPresent() && request.naming().equals(Naming.OWN)) {
                 throw new RecoveryException(
-                        "topic was created again after its deletion: "
-                                + wanted
-                                + "; deleted topics of this name: "
-                                + String.join(
-                                        ", ",
-                                        namesakes(living.get()).stream()
-                                                .map(TopicSource.Namesake::text)
-                                                .toList())
-                                + "; `varve topic undelete "
-                                + named.getFirst().fullName()
-                                + " --as NEW` brings it back under another name, --in-place instead of the new one");
+                        new Failure(
+                                "topic was created again after its deletion: "
+                                        + wanted
+                                        + "; deleted topics of this name: "
+                                        + String.join(
+                                                ", ",
+                                                namesakes(living.get()).stream()
+                                                        .map(TopicSource.Namesake::text)
+                                                        .toList()),
+                                "`varve topic undelete "
+                                        + named.getFirst().fullName()
+                                        + " --as NEW` brings it back under another name, --in-place instead of the new one"));
             }
             return deleted(find(wanted));
         }
 
         private RecoveryException notThere(String fact, String wanted) {
+            String what =
+                    fact + wanted + (past ? ", at=" + snapshot.restoredUntil().orElseThrow() : "");
             return new RecoveryException(
-                    fact
-                            + wanted
-                            + (past ? ", at=" + snapshot.restoredUntil().orElseThrow() : "")
-                            + ", alive="
-                            + alive.keySet()
-                            + ", deleted="
-                            + new TreeSet<>(lives.values().stream().map(Life::fullName).toList()));
+                    new Failure(
+                            what
+                                    + ", alive="
+                                    + alive.keySet()
+                                    + ", deleted="
+                                    + new TreeSet<>(
+                                            lives.values().stream().map(Life::fullName).toList()),
+                            ""),
+                    new Failure(what, ""));
         }
 
         private void read() {

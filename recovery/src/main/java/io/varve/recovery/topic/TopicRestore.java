@@ -7,6 +7,7 @@ import io.varve.manifest.hold.TopicHold;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.ParallelReads;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.content.PartitionPlan;
 import io.varve.recovery.restore.RecoveryRun.Progress;
@@ -209,8 +210,9 @@ public final class TopicRestore {
 
     public static RecoveryException gone(ObjectStoreException.NotFound e) {
         return new RecoveryException(
-                "an object of the topic is gone, its undelete time or restore window may be over: "
-                        + e.getMessage()
-                        + "; run it again");
+                new Failure(
+                        "an object of the topic is gone, its undelete time or restore window may be over: "
+                                + e.getMessage(),
+                        "run it again"));
     }
 }

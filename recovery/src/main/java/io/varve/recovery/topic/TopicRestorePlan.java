@@ -4,6 +4,7 @@ package io.varve.recovery.topic;
 import io.varve.manifest.CorruptObjectException;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.content.PartitionPlan;
 import io.varve.recovery.content.TopicPlan;
@@ -148,12 +149,13 @@ public record TopicRestorePlan(
                         && other.isEmpty()
                         && there.id().equals(source.topic().id())) {
                     throw new RecoveryException(
-                            "the topic would replace itself: topic="
-                                    + there.name()
-                                    + "; give --at or --point, or NAME.ID of a deleted topic: "
-                                    + source.namesakes().stream()
-                                            .map(TopicSource.Namesake::text)
-                                            .toList());
+                            new Failure(
+                                    "the topic would replace itself",
+                                    "topic=" + there.name(),
+                                    "give --at or --point, or NAME.ID of a deleted topic: "
+                                            + source.namesakes().stream()
+                                                    .map(TopicSource.Namesake::text)
+                                                    .toList()));
                 }
                 items.add(
                         item(
@@ -200,13 +202,13 @@ public record TopicRestorePlan(
             TopicSource first = names.put(name, source);
             if (first != null) {
                 throw new RecoveryException(
-                        "two topics would get one name: name="
-                                + name
-                                + ", topics="
-                                + List.of(first.fullName(), source.fullName())
-                                + "; in --as, "
-                                + Naming.TOPIC
-                                + " stands for each topic's own name");
+                        new Failure(
+                                "two topics would get one name",
+                                "name="
+                                        + name
+                                        + ", topics="
+                                        + List.of(first.fullName(), source.fullName()),
+                                "in --as, " + Naming.TOPIC + " stands for each topic's own name"));
             }
         }
     }

@@ -6,6 +6,7 @@ import io.varve.manifest.metadata.HiddenOffsets;
 import io.varve.manifest.metadata.HiddenStretch;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.content.PartitionPlan;
 import io.varve.recovery.content.TopicPlan;
@@ -225,13 +226,15 @@ public final class KeyRepair {
                     }
                     if (lives.size() > keysMax) {
                         throw new RecoveryException(
-                                "more keys are concerned than fit into this command's heap: topic="
-                                        + present.name()
-                                        + ", partition="
-                                        + partition
-                                        + ", keysMax="
-                                        + keysMax
-                                        + "; run it on a machine with more memory");
+                                new Failure(
+                                        "more keys are concerned than fit into this command's heap",
+                                        "topic="
+                                                + present.name()
+                                                + ", partition="
+                                                + partition
+                                                + ", keysMax="
+                                                + keysMax,
+                                        "run it on a machine with more memory"));
                     }
                 });
         if (!lives.isEmpty()) {
@@ -293,7 +296,8 @@ public final class KeyRepair {
             }
         }
         if (!lost.isEmpty()) {
-            throw new RecoveryException(lost.getFirst() + "; `varve bucket repair` may help");
+            throw new RecoveryException(
+                    new Failure(String.valueOf(lost.getFirst()), "`varve bucket repair` may help"));
         }
     }
 }

@@ -8,6 +8,7 @@ import io.varve.manifest.metadata.RetentionLimits;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.ParallelReads;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.content.PartitionPlan;
 import io.varve.recovery.content.TopicPlan;
@@ -43,11 +44,13 @@ public record PutBackPlan(List<Topic> topics) {
         for (PartitionPlan plan : PastTopics.partitions(now, ids).values()) {
             if (plan.firstOpenOffset() < plan.logStart()) {
                 throw new RecoveryException(
-                        "a transaction is open whose first records were deleted: topic="
-                                + plan.topicName()
-                                + ", partition="
-                                + plan.id().partition()
-                                + "; run it again when that has ended, see `varve transaction find-hanging`");
+                        new Failure(
+                                "a transaction is open whose first records were deleted",
+                                "topic="
+                                        + plan.topicName()
+                                        + ", partition="
+                                        + plan.id().partition(),
+                                "run it again when that has ended, see `varve transaction find-hanging`"));
             }
             starts.put(plan.id(), plan.logStart());
         }

@@ -8,6 +8,7 @@ import io.varve.manifest.metadata.RestoredRow;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.ParallelReads;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.content.PartitionContent;
 import io.varve.recovery.content.PartitionPlan;
@@ -43,7 +44,9 @@ public final class StretchPlan {
             throws ObjectStoreException, RecoveryException {
         if (from.generation() != until.generation()) {
             throw new RecoveryException(
-                    "the cluster was restored between the two times; leave out the part before and the part after that, each by itself");
+                    new Failure(
+                            "the cluster was restored between the two times",
+                            "leave out the part before and the part after that, each by itself"));
         }
         BucketSnapshot first = BucketSnapshot.forTopics(store, from);
         BucketSnapshot last = BucketSnapshot.forTopics(store, until);
@@ -61,9 +64,10 @@ public final class StretchPlan {
                     && RestoredRow.of(last.metadata().configs(), new PartitionId(id, 0))
                             .isPresent()) {
                 throw new RecoveryException(
-                        "the topic was restored between the two times: topic="
-                                + topic.topic().name()
-                                + "; give a time after that to --from");
+                        new Failure(
+                                "the topic was restored between the two times",
+                                "topic=" + topic.topic().name(),
+                                "give a time after that to --from"));
             }
             List<PartitionPlan> plans = topic.topic().partitions();
             List<HiddenOffsets> hidden =
@@ -79,13 +83,15 @@ public final class StretchPlan {
                 PartitionId partition = plans.get(i).id();
                 if (hidden.get(i).ranges().size() > RANGES_MAX) {
                     throw new RecoveryException(
-                            "a long transaction is open at one of the two times, and its records lie among too many others: topic="
-                                    + topic.topic().name()
-                                    + ", partition="
-                                    + partition.partition()
-                                    + ", rangesMax="
-                                    + RANGES_MAX
-                                    + "; choose a time before or after it");
+                            new Failure(
+                                    "a long transaction is open at one of the two times, and its records lie among too many others",
+                                    "topic="
+                                            + topic.topic().name()
+                                            + ", partition="
+                                            + partition.partition()
+                                            + ", rangesMax="
+                                            + RANGES_MAX,
+                                    "choose a time before or after it"));
                 }
                 partitions.put(
                         partition.partition(),

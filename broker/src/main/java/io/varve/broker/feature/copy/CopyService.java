@@ -22,6 +22,7 @@ import io.varve.objectstore.governed.GovernedBucket;
 import io.varve.objectstore.governed.GovernorLimits;
 import io.varve.objectstore.governed.Priority;
 import io.varve.objectstore.governed.StoreGovernor;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.copy.ClusterCopy;
 import io.varve.recovery.copy.CopyOptions;
@@ -149,8 +150,9 @@ public final class CopyService implements Service {
             retryAt = broker.clock().instant().plus(RETRY);
             return failed(
                     new RecoveryException(
-                            e.getMessage()
-                                    + "; give it more, or run `varve bucket copy --follow` instead"));
+                            new Failure(
+                                    String.valueOf(e.getMessage()),
+                                    "give it more, or run `varve bucket copy --follow` instead")));
         }
     }
 

@@ -5,6 +5,7 @@ import io.varve.broker.peers.Codec;
 import io.varve.broker.peers.PeerCall;
 import io.varve.broker.peers.PeerRouter;
 import io.varve.broker.security.Causes;
+import io.varve.recovery.Failure;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -56,9 +57,10 @@ final class LinkCalls {
         } catch (ExecutionException e) {
             throw new LinkRefusal(
                     LinkRefusal.UNAVAILABLE,
-                    "the controller does not answer, or is of an older version: error="
-                            + Causes.of(e)
-                            + "; see `varve cluster health` and `varve link status`, then try again");
+                    new Failure(
+                            "the controller does not answer, or is of an older version",
+                            "error=" + Causes.of(e),
+                            "see `varve cluster health` and `varve link status`, then try again"));
         }
     }
 

@@ -7,6 +7,7 @@ import io.varve.broker.metadata.LinkChanges;
 import io.varve.broker.metadata.LinkedTopicChanges;
 import io.varve.broker.security.Causes;
 import io.varve.manifest.metadata.LinkRow;
+import io.varve.recovery.Failure;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -204,13 +205,16 @@ public final class LinkCommands {
         if (!taken.isEmpty()) {
             throw new LinkRefusal(
                     LinkRefusal.CONFLICT,
-                    "a topic of that name exists here already: topics="
-                            + String.join(
-                                    ", ", taken.subList(0, Math.min(NAMES_SHOWN, taken.size())))
-                            + (taken.size() > NAMES_SHOWN
-                                    ? " and " + (taken.size() - NAMES_SHOWN) + " more"
-                                    : "")
-                            + "; a link creates its topics itself, so delete them here, or leave them out with --topic");
+                    new Failure(
+                            "a topic of that name exists here already",
+                            "topics="
+                                    + String.join(
+                                            ", ",
+                                            taken.subList(0, Math.min(NAMES_SHOWN, taken.size())))
+                                    + (taken.size() > NAMES_SHOWN
+                                            ? " and " + (taken.size() - NAMES_SHOWN) + " more"
+                                            : ""),
+                            "a link creates its topics itself, so delete them here, or leave them out with --topic"));
         }
     }
 
@@ -254,13 +258,15 @@ public final class LinkCommands {
             if (!found.equals(before.clusterId())) {
                 throw new LinkRefusal(
                         LinkRefusal.CONFLICT,
-                        "another cluster answers at this address: source="
-                                + bootstrap
-                                + ", cluster="
-                                + found
-                                + ", expected="
-                                + before.clusterId()
-                                + "; its offsets mean other records, so it needs a new link");
+                        new Failure(
+                                "another cluster answers at this address",
+                                "source="
+                                        + bootstrap
+                                        + ", cluster="
+                                        + found
+                                        + ", expected="
+                                        + before.clusterId(),
+                                "its offsets mean other records, so it needs a new link"));
             }
         } catch (LinkSource.Failure e) {
             throw refused(e);

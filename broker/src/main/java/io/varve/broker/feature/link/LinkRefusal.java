@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.feature.link;
 
+import io.varve.recovery.Failure;
 import org.apache.kafka.common.requests.ApiError;
 
 /// Something about a link cannot be done. The message says what, where and what to do, and has no
 /// secret.
-public final class LinkRefusal extends Exception {
+public final class LinkRefusal extends Exception implements Failure.Told {
     private static final long serialVersionUID = 1L;
 
     static final int INVALID = 400;
@@ -15,9 +16,22 @@ public final class LinkRefusal extends Exception {
 
     private final int status;
 
-    LinkRefusal(int status, String message) {
-        super(message);
+    private final Failure failure;
+
+    /// @param line as the controller or the source has sent it
+    LinkRefusal(int status, String line) {
+        this(status, Failure.received(line));
+    }
+
+    LinkRefusal(int status, Failure failure) {
+        super(failure.line());
         this.status = status;
+        this.failure = failure;
+    }
+
+    @Override
+    public Failure failure() {
+        return failure;
     }
 
     /// As in HTTP.
@@ -36,8 +50,9 @@ public final class LinkRefusal extends Exception {
             default ->
                     throw new LinkRefusal(
                             UNAVAILABLE,
-                            error.messageWithFallback()
-                                    + "; see `varve link status` before you try again");
+                            new Failure(
+                                    error.messageWithFallback(),
+                                    "see `varve link status` before you try again"));
         }
     }
 }

@@ -144,8 +144,7 @@ public record LinkRoutes(LinkCalls calls, LinkReports reports) {
             try {
                 return HttpAnswer.json(200, work.answer(query));
             } catch (LinkRefusal e) {
-                String[] parts = String.valueOf(e.getMessage()).split("; ", 2);
-                return HttpAnswer.error(e.status(), parts[0], parts.length > 1 ? parts[1] : "");
+                return HttpAnswer.error(e.status(), e.failure());
             }
         };
     }

@@ -4,6 +4,7 @@ package io.varve.broker.feature.mount;
 import io.varve.broker.http.HttpAnswer;
 import io.varve.broker.http.HttpQuery;
 import io.varve.broker.http.Route;
+import io.varve.recovery.Failure;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -138,7 +139,6 @@ public record MountRoutes(MountCalls calls) {
     }
 
     private static HttpAnswer refusal(MountCommands.Outcome outcome) {
-        String[] parts = outcome.message().split("; ", 2);
-        return HttpAnswer.error(outcome.status(), parts[0], parts.length > 1 ? parts[1] : "");
+        return HttpAnswer.error(outcome.status(), Failure.received(outcome.message()));
     }
 }

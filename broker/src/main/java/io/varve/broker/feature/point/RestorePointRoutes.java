@@ -10,6 +10,7 @@ import io.varve.manifest.VersionTooNewException;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.TimeText;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.history.PastOffsets;
 import io.varve.recovery.point.PointChanges;
@@ -153,7 +154,7 @@ public final class RestorePointRoutes {
             try {
                 return HttpAnswer.json(200, work.answer(query));
             } catch (RecoveryException | CorruptObjectException | VersionTooNewException e) {
-                return HttpAnswer.error(409, String.valueOf(e.getMessage()), "");
+                return HttpAnswer.error(409, Failure.of(e));
             } catch (ObjectStoreException e) {
                 return HttpAnswer.error(
                         503,

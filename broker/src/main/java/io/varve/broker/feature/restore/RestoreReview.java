@@ -85,15 +85,6 @@ public record RestoreReview(
     public record GroupOffset(String group, String topic, int partition, long offset) {}
 
     public static RestoreReview of(TopicRestorePlan plan, TopicRestoreView.Preview preview) {
-        List<GroupOffset> groups = new ArrayList<>();
-        for (Item item : plan.items()) {
-            item.readers()
-                    .groups()
-                    .forEach((group, offsets) ->
-                            offsets.forEach((number, offset) ->
-                                    groups.add(
-                                            new GroupOffset(group, item.name(), number, offset))));
-        }
         Map<Boolean, List<Finding>> byLoss =
                 plan.sources().stream()
                         .flatMap(source -> source.findings().stream())
@@ -103,13 +94,27 @@ public record RestoreReview(
                 fingerprint(plan),
                 plan.cut().map(Instant::toString).orElse(null),
                 plan.items().stream().map(RestoreReview::topic).toList(),
-                groups,
+                groupsOf(plan),
                 plan.recommendedOffsetGap(),
                 preview.defaultsKnown(),
                 preview.retention(),
                 byLoss.getOrDefault(true, List.of()),
                 byLoss.getOrDefault(false, List.of()),
                 plan.notes());
+    }
+
+    /// The offsets that groups get.
+    public static List<GroupOffset> groupsOf(TopicRestorePlan plan) {
+        List<GroupOffset> groups = new ArrayList<>();
+        for (Item item : plan.items()) {
+            item.readers()
+                    .groups()
+                    .forEach((group, offsets) ->
+                            offsets.forEach((number, offset) ->
+                                    groups.add(
+                                            new GroupOffset(group, item.name(), number, offset))));
+        }
+        return groups;
     }
 
     private static Topic topic(Item item) {

@@ -7,6 +7,7 @@ import io.varve.broker.http.HttpQuery;
 import io.varve.broker.http.HttpUser;
 import io.varve.broker.http.Route;
 import io.varve.manifest.VersionTooNewException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.topic.TopicRequest;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.acl.AclOperation;
 
 /// The routes by which a user reads the plan of a restore of topics, and runs exactly that plan,
@@ -26,19 +26,12 @@ public final class ReviewedRestoreRoutes {
     public static final String REVIEW_PATH = PATH + "/review";
     public static final String RUN_PATH = PATH + "/run";
 
-    /// The planner lists all topics when one is not found.
-    private static final Pattern OTHER_TOPICS = Pattern.compile(", alive=\\[.*", Pattern.DOTALL);
-
     /// Restores whose topics are open, and whose groups may still lack their offsets.
     public record Unfinished(Map<String, TopicRestoreView.Outcome> runs) {}
 
     private interface Step {
         Object of(TopicRequest request, RestoreRights rights)
                 throws RecoveryException, IOException, InterruptedException;
-    }
-
-    private static final class PlanChanged extends RuntimeException {
-        private static final long serialVersionUID = 1L;
     }
 
     private ReviewedRestoreRoutes() {}
@@ -104,7 +97,10 @@ public final class ReviewedRestoreRoutes {
                                 plan -> {
                                     rights.require(plan);
                                     if (!RestoreReview.fingerprint(plan).equals(fingerprint)) {
-                                        throw new PlanChanged();
+                                        throw new RecoveryException(
+                                                new Failure(
+                                                        "nothing was restored, because the topics or their groups have changed since the plan was made",
+                                                        "plan again"));
                                     }
                                 }));
     }
@@ -121,14 +117,10 @@ public final class ReviewedRestoreRoutes {
                     409,
                     String.valueOf(e.getMessage()),
                     "`varve recover run --topic` makes it on its own machine");
-        } catch (PlanChanged _) {
-            return HttpAnswer.error(
-                    409,
-                    "nothing was restored, because the topics or their groups have changed since the plan was made",
-                    "plan again");
-        } catch (RecoveryException | VersionTooNewException e) {
-            return HttpAnswer.error(
-                    409, OTHER_TOPICS.matcher(String.valueOf(e.getMessage())).replaceFirst(""), "");
+        } catch (RecoveryException e) {
+            return HttpAnswer.error(409, e.forPages());
+        } catch (VersionTooNewException e) {
+            return HttpAnswer.error(409, Failure.of(e));
         } catch (IOException e) {
             return HttpAnswer.error(503, String.valueOf(e.getMessage()), "try again");
         }

@@ -5,6 +5,7 @@ import io.varve.broker.cluster.PlanMeter;
 import io.varve.broker.feature.restore.TopicRestoreView.Outcome;
 import io.varve.broker.feature.restore.TopicRestoreView.State;
 import io.varve.broker.metadata.Capabilities;
+import io.varve.broker.metadata.TopicToRestore;
 import io.varve.broker.metadata.TopicsToRestore;
 import io.varve.broker.peers.ControllerLink;
 import io.varve.broker.peers.PeerView;
@@ -13,6 +14,7 @@ import io.varve.manifest.metadata.RestoreOutcomes;
 import io.varve.manifest.whole.Json;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.governed.Priority;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.topic.RestoredTopic;
 import io.varve.recovery.topic.TopicHolds;
@@ -262,9 +264,20 @@ final class TopicRestores {
                     "the controller did not confirm the restore: " + error.messageWithFallback());
         }
         if (error.is(Errors.TOPIC_ALREADY_EXISTS)) {
+            String what = "a topic of this name already exists";
+            String where =
+                    topics.topics().stream()
+                            .map(TopicToRestore::name)
+                            .filter(name -> view.metadata().topic(name).isPresent())
+                            .findFirst()
+                            .map(name -> "topic=" + name)
+                            .orElse(error.messageWithFallback());
             throw new RecoveryException(
-                    error.messageWithFallback()
-                            + " Give --as NEW to restore beside it, or --in-place to replace it");
+                    new Failure(
+                            what,
+                            where,
+                            "give --as NEW to restore beside it, or --in-place to replace it"),
+                    new Failure(what, where, "choose another name"));
         }
         if (error.isFailure()) {
             throw new RecoveryException(error.messageWithFallback() + ": error=" + error.error());

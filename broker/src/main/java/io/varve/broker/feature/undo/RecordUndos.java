@@ -16,6 +16,7 @@ import io.varve.manifest.metadata.HiddenStretch;
 import io.varve.manifest.metadata.RestoredRow;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.snapshot.Moment;
 import io.varve.recovery.snapshot.TickFinder;
@@ -91,7 +92,7 @@ public final class RecordUndos {
         List<TopicImage> topics = UndoTopics.of(image, request, user);
         ApiError older = Capabilities.RECORD_UNDO.checkCluster(image);
         if (older.isFailure()) {
-            throw new RecoveryException(older.messageWithFallback());
+            throw new RecoveryException(Failure.received(older.messageWithFallback()));
         }
         if (!turn.tryLock(TURN_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
             throw new IOException("this broker is busy with another undo");
@@ -116,8 +117,9 @@ public final class RecordUndos {
             return report;
         } catch (PlanMeter.TooLarge e) {
             throw new RecoveryException(
-                    e.getMessage()
-                            + "; choose a time closer to the mistake, or restore with --as NEW");
+                    new Failure(
+                            String.valueOf(e.getMessage()),
+                            "choose a time closer to the mistake, or restore with --as NEW"));
         } catch (ObjectStoreException.NotFound e) {
             throw TopicRestore.gone(e);
         } catch (CorruptObjectException e) {
@@ -155,11 +157,12 @@ public final class RecordUndos {
         UndoReport.Cut until = cut(finder, when);
         if (until.timeMs() <= from.timeMs()) {
             throw new RecoveryException(
-                    "no cut lies between the two times: the first means "
-                            + Instant.ofEpochMilli(from.timeMs())
-                            + ", the second "
-                            + Instant.ofEpochMilli(until.timeMs())
-                            + "; give a later time to --until");
+                    new Failure(
+                            "no cut lies between the two times: the first means "
+                                    + Instant.ofEpochMilli(from.timeMs())
+                                    + ", the second "
+                                    + Instant.ofEpochMilli(until.timeMs()),
+                            "give a later time to --until"));
         }
         return until;
     }
@@ -261,9 +264,10 @@ public final class RecordUndos {
                     && RestoredRow.of(metadata.image().configs(), new PartitionId(topic.id(), 0))
                             .isPresent()) {
                 throw new RecoveryException(
-                        "the topic was restored after these times, and its records have no place on the time line any more: topic="
-                                + topic.name()
-                                + "; restore it to before the stretch");
+                        new Failure(
+                                "the topic was restored after these times, and its records have no place on the time line any more",
+                                "topic=" + topic.name(),
+                                "restore it to before the stretch"));
             }
         }
         if (runs) {

@@ -16,6 +16,7 @@ import io.varve.manifest.partition.ManifestDelta;
 import io.varve.manifest.partition.ManifestRank;
 import io.varve.manifest.partition.PartitionManifest;
 import io.varve.manifest.partition.SegmentRun;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import java.io.IOException;
 import java.time.Duration;
@@ -80,7 +81,8 @@ final class UndoCalls {
         }
         if (answer.code() != Errors.NONE.code()) {
             throw new RecoveryException(
-                    new ApiError(answer.code(), answer.message()).messageWithFallback());
+                    Failure.received(
+                            new ApiError(answer.code(), answer.message()).messageWithFallback()));
         }
     }
 

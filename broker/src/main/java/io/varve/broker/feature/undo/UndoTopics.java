@@ -5,6 +5,7 @@ import io.varve.broker.http.HttpUser;
 import io.varve.broker.metadata.ReadOnlyTopics;
 import io.varve.manifest.metadata.HiddenStretch;
 import io.varve.manifest.metadata.MountRow;
+import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.topic.TopicRequest;
 import java.util.List;
@@ -92,16 +93,16 @@ final class UndoTopics {
         TopicImage topic = image.topics().getTopic(name);
         if (topic == null) {
             throw new RecoveryException(
-                    "no such topic: "
-                            + name
-                            + "; a deleted one comes back by `varve topic undelete`");
+                    new Failure(
+                            "no such topic: " + name,
+                            "a deleted one comes back by `varve topic undelete`"));
         }
         Optional<String> why =
                 Topic.isInternal(name)
                         ? Optional.of("an internal topic cannot be changed: topic=" + name)
                         : ReadOnlyTopics.why(image, topic);
         if (why.isPresent()) {
-            throw new RecoveryException(why.get());
+            throw new RecoveryException(Failure.received(why.get()));
         }
         return topic;
     }

@@ -4,28 +4,74 @@ package io.varve.admin.recovery;
 import io.varve.admin.BrokerApi;
 import io.varve.admin.Cluster;
 import io.varve.admin.CommandFailure;
+import io.varve.broker.feature.restore.TopicRestoreRoutes;
 import io.varve.broker.feature.restore.TopicRestoreView;
 import io.varve.broker.http.AdminView;
+import io.varve.broker.http.AdminView.ClusterInfo;
 import io.varve.recovery.topic.TopicRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
-/// What every restore of topics does in the running cluster before and after the work in the
-/// bucket. Owner: one thread.
-final class RestoreSteps {
+/// One restore of topics in the running cluster. The command and the console both take these steps:
+/// [#flush], a plan, its run, and [#finish]. Owner: one thread.
+final class TopicRun {
+    private final List<BrokerApi> brokers;
+    private final ClusterInfo info;
+    private final String name;
     private final GroupCommits groups;
     private final Consumer<String> say;
     private final long startNs = System.nanoTime();
+    private boolean upgraded = true;
 
-    RestoreSteps(Cluster cluster, Consumer<String> say) {
+    /// @param name the same for each repetition of the restore
+    TopicRun(Cluster cluster, String name, Consumer<String> say) throws CommandFailure {
+        this.brokers = cluster.brokers();
+        this.info = broker().get("/api/v1/cluster", ClusterInfo.class);
+        this.name = name;
         this.groups = new GroupCommits(cluster);
         this.say = say;
     }
 
+    BrokerApi broker() {
+        return brokers.getFirst();
+    }
+
+    ClusterInfo info() {
+        return info;
+    }
+
+    String name() {
+        return name;
+    }
+
+    String path() {
+        return TopicRestoreRoutes.PATH + name;
+    }
+
+    /// Asks what an earlier try did, and which versions run. A broker of an earlier version tells
+    /// nothing.
+    Optional<TopicRestoreView.State> askState() throws CommandFailure {
+        Optional<TopicRestoreView.State> state =
+                broker().find(path(), TopicRestoreView.State.class);
+        upgraded = state.filter(known -> known.olderBroker() == null).isPresent();
+        return state;
+    }
+
+    /// Whether all brokers can borrow and replace topics, as far as [#askState] knows.
+    boolean upgraded() {
+        return upgraded;
+    }
+
+    /// Lets the cluster forget the restore.
+    void forget() throws CommandFailure {
+        broker().post(path() + "/finish");
+    }
+
     /// The topic may have lived and gone a moment ago. What the bucket has can be restored all the
     /// same.
-    void flush(List<BrokerApi> brokers, TopicRequest request) throws CommandFailure {
+    void flush(TopicRequest request) throws CommandFailure {
         for (BrokerApi each : brokers) {
             try {
                 var _ = each.post("/api/v1/archive/flush?segments=false", AdminView.Flushed.class);
@@ -57,20 +103,19 @@ final class RestoreSteps {
 
     /// Sets the groups' offsets, and lets the cluster forget the restore. It stays unfinished while
     /// a coordinator of an earlier version refuses a group that has members.
-    TopicsRestored finish(TopicRecovery.Target target, TopicRestoreView.Outcome outcome)
-            throws CommandFailure {
+    TopicsRestored finish(TopicRestoreView.Outcome outcome) throws CommandFailure {
         outcome.topics()
                 .forEach(topic ->
                         say.accept("open: topic=" + topic.topic() + ", id=" + topic.topicId()));
         List<TopicRunView.Group> committed = groups.commit(outcome);
         boolean whole = committed.stream().allMatch(TopicRunView.Group::set);
-        if (whole && target.upgraded()) {
-            target.broker().post(target.path() + "/finish");
+        if (whole && upgraded) {
+            forget();
         }
         return new TopicsRestored(
                 new TopicRunView(
-                        target.info().clusterId(),
-                        target.info().generation(),
+                        info.clusterId(),
+                        info.generation(),
                         CutView.ofTopics(outcome.cut()),
                         outcome.copied(),
                         outcome.topics(),
@@ -79,6 +124,6 @@ final class RestoreSteps {
                         List.of(),
                         PlanView.Found.all(outcome.notes().stream())),
                 whole,
-                !whole && target.upgraded());
+                !whole && upgraded);
     }
 }
