@@ -65,4 +65,13 @@ public sealed interface ByteRange {
             }
         };
     }
+
+    /// The value of HTTP's `Range` header.
+    default String header() {
+        return switch (this) {
+            case Span span ->
+                    "bytes=" + span.position() + "-" + (span.position() + span.length() - 1);
+            case Tail tail -> "bytes=-" + tail.length();
+        };
+    }
 }

@@ -47,14 +47,9 @@ public final class ObjectStores {
     /// The same, with settings.
     public static ObjectStore open(String url, StoreAccess access) throws ObjectStoreException {
         checkUrl(url);
-        return switch (BucketUrl.parse(url)) {
-            case BucketUrl.OfDirectory(var directory) ->
-                    told(FileObjectStore.openOrCreate(directory, InstantSource.system()), access);
-            case BucketUrl.OfMemory memory -> told(openMemory(memory), access);
-            case BucketUrl.OfS3(var address) -> openS3(address, access);
-            case BucketUrl.OfAzure(var address) -> openAzure(address, access);
-            case BucketUrl.OfGcs(var address) -> openGcs(address, access);
-        };
+        return BucketUrl.parse(url) instanceof BucketUrl.OfDirectory(var directory)
+                ? told(FileObjectStore.openOrCreate(directory, InstantSource.system()), access)
+                : openExisting(url, access);
     }
 
     /// The directory of a `file:` bucket; empty for other stores.

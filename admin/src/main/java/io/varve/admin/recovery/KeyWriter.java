@@ -2,7 +2,7 @@
 package io.varve.admin.recovery;
 
 import io.varve.admin.CommandFailure;
-import io.varve.broker.security.Causes;
+import io.varve.objectstore.Causes;
 import io.varve.recovery.Failure;
 import io.varve.recovery.undo.KeyRepair;
 import java.nio.ByteBuffer;

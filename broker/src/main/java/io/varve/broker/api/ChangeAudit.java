@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.varve.broker.audit.AuditLog;
 import io.varve.broker.coordinator.GroupResets;
 import io.varve.broker.network.Request;
+import io.varve.objectstore.Causes;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
@@ -76,7 +77,7 @@ final class ChangeAudit {
                         answer.errorCounts()
                                 .forEach((error, count) -> result.put(error.name(), count));
                     } else if (failure != null) {
-                        result.put(Answers.cause(failure).getClass().getSimpleName(), 1);
+                        result.put(Causes.unwrapped(failure).getClass().getSimpleName(), 1);
                     }
                     log.change(
                             user.principal().toString(),

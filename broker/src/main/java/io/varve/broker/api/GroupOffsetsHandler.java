@@ -2,6 +2,7 @@
 package io.varve.broker.api;
 
 import io.varve.broker.coordinator.GroupResets;
+import io.varve.objectstore.Causes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -123,7 +124,7 @@ final class GroupOffsetsHandler {
                                     commit,
                                     failure == null
                                             ? Errors.NONE
-                                            : Errors.forException(Answers.cause(failure))));
+                                            : Errors.forException(Causes.unwrapped(failure))));
         }
         if (!removed.mayCommit(context, commit.groupId())) {
             return CompletableFuture.completedFuture(
@@ -271,7 +272,7 @@ final class GroupOffsetsHandler {
     private static OffsetFetchResponseGroup failed(
             RequestContext context, OffsetFetchRequestGroup group, Throwable failure) {
         return OffsetFetchResponse.groupError(
-                group, Errors.forException(Answers.cause(failure)), context.apiVersion());
+                group, Errors.forException(Causes.unwrapped(failure)), context.apiVersion());
     }
 
     private static OffsetFetchResponseTopics unknown(OffsetFetchRequestTopics topic) {

@@ -4,6 +4,7 @@ package io.varve.broker.api;
 import io.varve.broker.read.OffsetAnswer;
 import io.varve.broker.read.OffsetLookup;
 import io.varve.broker.state.PartitionView;
+import io.varve.objectstore.Causes;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -109,7 +110,7 @@ final class OffsetsHandler {
                         view -> offsets.lookUp(view, asked.timestamp(), committedOnly), workers)
                 .handle((found, failure) ->
                         failure != null
-                                ? error(asked, Errors.forException(Answers.cause(failure)))
+                                ? error(asked, Errors.forException(Causes.unwrapped(failure)))
                                 : answer(asked, found, request.version()));
     }
 

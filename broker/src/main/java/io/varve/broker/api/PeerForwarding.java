@@ -4,6 +4,7 @@ package io.varve.broker.api;
 import io.varve.broker.peers.PeerRequests;
 import io.varve.broker.peers.PeerRouter;
 import io.varve.broker.raft.PeerHandler;
+import io.varve.objectstore.Causes;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
@@ -58,7 +59,8 @@ public final class PeerForwarding implements RequestForwarding {
         return to.askOtherController(
                         METHOD, ForwardedUser.write(PeerRequests.encode(request), user), LIMIT)
                 .thenApply(answer -> PeerRequests.decode(request, answer))
-                .exceptionally(error -> noController(request, Answers.cause(error).getMessage()));
+                .exceptionally(
+                        error -> noController(request, Causes.unwrapped(error).getMessage()));
     }
 
     private static AbstractResponse noController(AbstractRequest request, @Nullable String why) {

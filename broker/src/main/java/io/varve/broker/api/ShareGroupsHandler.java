@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.api;
 
+import io.varve.objectstore.Causes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +100,7 @@ final class ShareGroupsHandler {
                         ? groups.describeShareGroupAllOffsets(context, group)
                         : groups.describeShareGroupOffsets(context, group))
                 .exceptionally(failure -> {
-                    Errors error = Errors.forException(Answers.cause(failure));
+                    Errors error = Errors.forException(Causes.unwrapped(failure));
                     return new DescribeShareGroupOffsetsResponseGroup()
                             .setGroupId(group.groupId())
                             .setErrorCode(error.code())

@@ -20,6 +20,7 @@ import io.varve.broker.write.ShardLimits;
 import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.ShardId;
 import io.varve.manifest.checkpoint.ShardCheckpoint;
+import io.varve.objectstore.Causes;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Path;
@@ -166,17 +167,17 @@ public final class ShardSet implements AutoCloseable {
                 startKnown(opened);
             }
         } catch (IOException e) {
-            if (rootOf(e) instanceof BindException taken) {
+            if (Causes.root(e) instanceof BindException taken) {
                 throw ListenerAddresses.refused("raft.listener", raftListener, taken);
             }
             throw new BrokerStartException(
-                    "cannot start Raft: folder=" + raftFolder + ", error=" + rootOf(e), e);
+                    "cannot start Raft: folder=" + raftFolder + ", error=" + Causes.root(e), e);
         } catch (CompletionException | IllegalStateException e) {
             throw new BrokerStartException(
                     "Raft's log cannot be read: folder="
                             + raftFolder
                             + ", error="
-                            + rootOf(e).getMessage()
+                            + Causes.root(e).getMessage()
                             + REPLACE_DAMAGED,
                     e);
         }
@@ -274,14 +275,6 @@ public final class ShardSet implements AutoCloseable {
                         .raft()
                         .map(group -> ShardLeaving.without(group, peer))
                         .orElse(false);
-    }
-
-    private static Throwable rootOf(Throwable error) {
-        Throwable root = error;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        return root;
     }
 
     /// By shard number, shard 0 first; a live view.

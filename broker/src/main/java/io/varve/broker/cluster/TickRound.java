@@ -2,10 +2,10 @@
 package io.varve.broker.cluster;
 
 import io.varve.broker.metadata.TickChanges;
-import io.varve.broker.security.Causes;
 import io.varve.manifest.ShardId;
 import io.varve.manifest.metadata.ShardRow;
 import io.varve.manifest.metadata.Tick;
+import io.varve.objectstore.Causes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

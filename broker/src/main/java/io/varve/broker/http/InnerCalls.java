@@ -10,7 +10,7 @@ import io.varve.broker.peers.PeerRequests;
 import io.varve.broker.peers.PeerView;
 import io.varve.broker.raft.PeerClient;
 import io.varve.broker.raft.PeerHandler;
-import io.varve.broker.security.Causes;
+import io.varve.objectstore.Causes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -2,12 +2,12 @@
 package io.varve.broker.network;
 
 import io.netty.buffer.Unpooled;
+import io.varve.objectstore.Causes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -33,11 +33,7 @@ public final class InnerRequests {
                 new Request(context, body, Unpooled.EMPTY_BUFFER, sizeBytes, () -> true, null);
         return CompletableFuture.completedFuture(request)
                 .thenComposeAsync(handler::handle, workers)
-                .exceptionally(failure ->
-                        body.getErrorResponse(
-                                failure instanceof CompletionException && failure.getCause() != null
-                                        ? failure.getCause()
-                                        : failure))
+                .exceptionally(failure -> body.getErrorResponse(Causes.unwrapped(failure)))
                 .thenApplyAsync(
                         response ->
                                 withRecordsCopied(

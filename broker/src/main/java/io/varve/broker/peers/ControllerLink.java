@@ -12,12 +12,12 @@ import io.varve.broker.metadata.TopicResult;
 import io.varve.broker.metadata.TopicToRestore;
 import io.varve.broker.metadata.TopicsToRestore;
 import io.varve.broker.raft.PeerHandler;
+import io.varve.objectstore.Causes;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
@@ -50,11 +50,9 @@ public final class ControllerLink {
     }
 
     private static ApiError errorOf(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException wrapped && wrapped.getCause() != null
-                        ? wrapped.getCause()
-                        : failure;
-        return new ApiError(Errors.NOT_CONTROLLER, String.valueOf(cause.getMessage()));
+
+        return new ApiError(
+                Errors.NOT_CONTROLLER, String.valueOf(Causes.unwrapped(failure).getMessage()));
     }
 
     public CompletableFuture<Registration> register(String clusterId, BrokerIdentity broker) {

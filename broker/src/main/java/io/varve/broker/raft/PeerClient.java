@@ -2,7 +2,7 @@
 package io.varve.broker.raft;
 
 import io.varve.broker.network.RefusalLog;
-import io.varve.broker.security.Causes;
+import io.varve.objectstore.Causes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

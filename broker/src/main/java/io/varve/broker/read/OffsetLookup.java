@@ -9,6 +9,7 @@ import io.varve.broker.log.HotRange;
 import io.varve.broker.state.PartitionView;
 import io.varve.manifest.CorruptObjectException;
 import io.varve.manifest.state.EpochStart;
+import io.varve.objectstore.Causes;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -82,7 +83,7 @@ public final class OffsetLookup {
             CompletableFuture<Optional<TimedOffset>> look, long visibleEnd) {
         return look.handle((found, failure) -> {
             if (failure != null) {
-                ReadOutcome.Failed failed = ReadOutcome.Failed.of(PartitionReader.cause(failure));
+                ReadOutcome.Failed failed = ReadOutcome.Failed.of(Causes.unwrapped(failure));
                 return new OffsetAnswer.Failed(failed.error(), failed.message());
             }
             return found.filter(at -> at.offset() < visibleEnd)

@@ -19,6 +19,7 @@ import io.varve.manifest.batch.BatchHeader;
 import io.varve.manifest.batch.Batches;
 import io.varve.manifest.metadata.HiddenOffsets;
 import io.varve.manifest.state.AbortedTxn;
+import io.varve.objectstore.Causes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -27,7 +28,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -361,7 +361,7 @@ public final class PartitionReader {
     }
 
     private ReadOutcome failure(Request request, long offset, Throwable failure) {
-        Throwable cause = cause(failure);
+        Throwable cause = Causes.unwrapped(failure);
         return switch (cause) {
             case ColdReadException.Gone gone ->
                     outOfRange(request.partition(), offset, gone.logStart());
@@ -390,13 +390,6 @@ public final class PartitionReader {
             return cause instanceof ColdReadException.MissingObject;
         }
         return mending.mayComeBack(partition, offset);
-    }
-
-    /// What made a future fail.
-    static Throwable cause(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null
-                ? failure.getCause()
-                : failure;
     }
 
     private CompletableFuture<ReadOutcome> coldOutcome(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.security;
 
+import io.varve.objectstore.Causes;
 import java.security.GeneralSecurityException;
 import java.util.Collection;
 import java.util.Collections;

@@ -12,6 +12,7 @@ import static org.apache.kafka.common.config.SslConfigs.SSL_TRUSTSTORE_LOCATION_
 import static org.apache.kafka.common.config.SslConfigs.SSL_TRUSTSTORE_PASSWORD_CONFIG;
 import static org.apache.kafka.common.config.SslConfigs.SSL_TRUSTSTORE_TYPE_CONFIG;
 
+import io.varve.objectstore.Causes;
 import io.varve.objectstore.TextFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.security;
 
+import io.varve.objectstore.Causes;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;

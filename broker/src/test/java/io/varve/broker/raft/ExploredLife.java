@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.broker.raft;
 
-import io.varve.broker.security.Causes;
+import io.varve.objectstore.Causes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

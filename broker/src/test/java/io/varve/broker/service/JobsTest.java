@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.archiver.StepResult;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -37,6 +40,36 @@ final class JobsTest {
             assertThat(successBeforeTheSecond).hasValue(0);
             assertThat(loops.names()).containsExactly("job");
         }
+    }
+
+    @Test
+    void aKeyHasOneJobWhichIsClosedWhenTheKeyGoes() {
+        Queue<String> told = new ConcurrentLinkedQueue<>();
+        record Telling(String key, Queue<String> told) implements KeyedJobs.Job {
+            @Override
+            public StepResult step() {
+                told.add("step " + key);
+                return new StepResult.Idle(60_000);
+            }
+
+            @Override
+            public void close() {
+                told.add("close " + key);
+            }
+        }
+        KeyedJobs<String, Telling> group = loops.keyed("job", KeyedJobs.Threads.VIRTUAL);
+        try (loops) {
+            group.keep(Set.of("a", "b"), key -> new Telling(key, told));
+            Awaitility.await().until(() -> told.size() == 2);
+
+            group.keep(Set.of("b"), key -> new Telling(key, told));
+            group.wake("b");
+
+            Awaitility.await().until(() -> told.size() == 4);
+            assertThat(told).containsExactlyInAnyOrder("step a", "step b", "close a", "step b");
+        }
+        Awaitility.await().until(() -> told.contains("close b"));
+        assertThat(group.start("c", key -> new Telling(key, told))).isEmpty();
     }
 
     @Test

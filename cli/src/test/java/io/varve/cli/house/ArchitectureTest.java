@@ -1,16 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.cli.house;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.varve.objectstore.ForwardingObjectStore;
+import io.varve.objectstore.ObjectStore;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -37,13 +42,11 @@ class ArchitectureTest {
             List.of(
                     "server",
                     "metrics",
-                    "undo",
+                    "feature",
+                    "service",
                     "cluster",
                     "disk",
                     "http",
-                    "link",
-                    "mount",
-                    "lag",
                     "api",
                     "quota",
                     "authorizer",
@@ -160,6 +163,52 @@ class ArchitectureTest {
                 .beFreeOfCycles()
                 .because("two packages that need each other are one, or need a third")
                 .check(varve);
+    }
+
+    @Test
+    void noFeatureKnowsAnother() {
+        slices().matching("io.varve.broker.feature.(*)..")
+                .should()
+                .notDependOnEachOther()
+                .because("what two features need belongs below both")
+                .check(varve);
+    }
+
+    @Test
+    void theWiringKnowsOnlyTheServiceOfEachFeature() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.varve.broker..")
+                .and()
+                .resideOutsideOfPackage("io.varve.broker.feature..")
+                .should()
+                .dependOnClassesThat(
+                        resideInAPackage("io.varve.broker.feature..")
+                                .and(DescribedPredicate.not(nameMatching(".*Service(\\$Core)?"))))
+                .because("a feature is one folder and one line in the list of services")
+                .check(varve);
+    }
+
+    @Test
+    void everyWrapperOfAStoreForwardsWhatItDoesNotChange() {
+        classes()
+                .that()
+                .implement(ObjectStore.class)
+                .and()
+                .haveNameNotMatching(".*\\.(S3|Azure|Gcs|File|Memory)ObjectStore")
+                .should()
+                .beAssignableTo(ForwardingObjectStore.class)
+                .because("otherwise it drops the abilities that a store gains later")
+                .check(varve);
+        assertThat(ObjectStore.class.getMethods())
+                .allSatisfy(method ->
+                        assertThat(
+                                        ForwardingObjectStore.class
+                                                .getMethod(
+                                                        method.getName(),
+                                                        method.getParameterTypes())
+                                                .getDeclaringClass())
+                                .isEqualTo(ForwardingObjectStore.class));
     }
 
     @Test

@@ -158,16 +158,6 @@ public final class Batches {
         return start < end ? buffer.slice(start, end - start) : ByteBuffer.allocate(0);
     }
 
-    /// The first batch with a record at or after `timestampMs`.
-    public static Optional<BatchHeader> findByTime(ByteBuffer buffer, long timestampMs) {
-        for (BatchHeader batch : in(buffer)) {
-            if (batch.maxTimestampMs() >= timestampMs) {
-                return Optional.of(batch);
-            }
-        }
-        return Optional.empty();
-    }
-
     /// The same bytes as Kafka's own class, which decodes records (and decompresses). Not a copy.
     /// For tools and coordinators; Kafka's exceptions come out of its iterators, so verify the
     /// batches first.

@@ -155,30 +155,6 @@ public final class PackReader {
         return bytes;
     }
 
-    /// Reads bytes `[from, to)` of a section (positions from its start), with whole chunks around
-    /// them, in one request.
-    public static ByteBuffer readRange(
-            ObjectStore store, String key, PackSection section, long from, long to)
-            throws ObjectStoreException {
-        if (from < 0 || to <= from || to > section.length()) {
-            throw new IllegalArgumentException(
-                    "bad range: partition="
-                            + section.partition()
-                            + ", from="
-                            + from
-                            + ", to="
-                            + to
-                            + ", length="
-                            + section.length());
-        }
-        int firstChunk = section.chunkAt(from);
-        ByteBuffer chunks =
-                readChunks(store, key, section, firstChunk, section.chunkAt(to - 1) + 1);
-        long skipped = from - (long) firstChunk * section.chunkBytes();
-        return chunks.slice(
-                chunks.position() + Math.toIntExact(skipped), Math.toIntExact(to - from));
-    }
-
     /// Reads all batches of a section in one request: for sections that fit into memory. Empty when
     /// there are none.
     public static ByteBuffer readSection(ObjectStore store, String key, PackSection section)

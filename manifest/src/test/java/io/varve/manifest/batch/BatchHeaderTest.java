@@ -140,14 +140,11 @@ final class BatchHeaderTest {
     }
 
     @Test
-    void findsByOffsetAndByTime() {
+    void findsByOffset() {
         assertThat(Batches.find(three, 0).orElseThrow().baseOffset()).isEqualTo(10);
         assertThat(Batches.find(three, 12).orElseThrow().baseOffset()).isEqualTo(10);
         assertThat(Batches.find(three, 13).orElseThrow().baseOffset()).isEqualTo(13);
         assertThat(Batches.find(three, 16)).isEmpty();
-        assertThat(Batches.findByTime(three, 1_002).orElseThrow().baseOffset()).isEqualTo(10);
-        assertThat(Batches.findByTime(three, 1_003).orElseThrow().baseOffset()).isEqualTo(13);
-        assertThat(Batches.findByTime(three, 3_001)).isEmpty();
     }
 
     @Test

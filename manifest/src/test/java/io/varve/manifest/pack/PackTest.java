@@ -33,6 +33,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.StreamSupport;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -207,9 +208,12 @@ final class PackTest {
                     .isEqualTo(expected);
 
             SparsePoint byTime = section.pointForTime(header.maxTimestampMs());
-            ByteBuffer range =
-                    PackReader.readRange(store, "s", section, byTime.position(), section.length());
-            BatchHeader found = Batches.findByTime(range, header.maxTimestampMs()).orElseThrow();
+            ByteBuffer range = from(section, byTime.position());
+            BatchHeader found =
+                    StreamSupport.stream(Batches.in(range).spliterator(), false)
+                            .filter(each -> each.maxTimestampMs() >= header.maxTimestampMs())
+                            .findFirst()
+                            .orElseThrow();
             assertThat(found.baseOffset()).as("seed %s", seed).isEqualTo(header.baseOffset());
         }
     }
@@ -222,7 +226,7 @@ final class PackTest {
 
     private ByteBuffer batchFrom(PackSection section, long position, long offset)
             throws IOException {
-        ByteBuffer range = PackReader.readRange(store, "s", section, position, section.length());
+        ByteBuffer range = from(section, position);
         return Batches.find(range, offset).orElseThrow().bytes();
     }
 
@@ -352,5 +356,10 @@ final class PackTest {
         }
         assertThatThrownBy(() -> PackWriter.toFile(file))
                 .isInstanceOf(FileAlreadyExistsException.class);
+    }
+
+    private ByteBuffer from(PackSection section, long position) throws IOException {
+        ByteBuffer all = PackReader.readSection(store, "s", section);
+        return all.slice(all.position() + (int) position, all.remaining() - (int) position);
     }
 }

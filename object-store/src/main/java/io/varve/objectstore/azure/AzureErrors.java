@@ -2,6 +2,7 @@
 package io.varve.objectstore.azure;
 
 import com.azure.core.exception.ClientAuthenticationException;
+import io.varve.objectstore.Causes;
 import io.varve.objectstore.ObjectStoreException;
 import java.io.IOException;
 import java.net.UnknownHostException;
@@ -171,8 +172,8 @@ final class AzureErrors {
     /// Whether a failure came from the network, or from where tokens are fetched; all others are
     /// mistakes of ours.
     static boolean isOfTheWorld(Throwable failure) {
-        return AzureRetries.cause(failure, IOException.class) != null
-                || AzureRetries.cause(failure, ClientAuthenticationException.class) != null;
+        return Causes.first(failure, IOException.class) != null
+                || Causes.first(failure, ClientAuthenticationException.class) != null;
     }
 
     /// What a failure without an answer means.
@@ -185,7 +186,7 @@ final class AzureErrors {
             Throwable failure,
             int attempts,
             boolean tokenMayCome) {
-        ObjectStoreException ours = AzureRetries.cause(failure, ObjectStoreException.class);
+        ObjectStoreException ours = Causes.first(failure, ObjectStoreException.class);
         if (ours != null) {
             return ours;
         }
@@ -198,7 +199,7 @@ final class AzureErrors {
                             + "; if the store has a CA of its own, set object-store.ca-file",
                     failure);
         }
-        if (AzureRetries.cause(failure, ClientAuthenticationException.class) != null) {
+        if (Causes.first(failure, ClientAuthenticationException.class) != null) {
             return tokenMayCome
                     ? new ObjectStoreException.Transient(
                             "no access token at the moment: "
@@ -214,7 +215,7 @@ final class AzureErrors {
                                     + " object-store.azure.account-key or object-store.azure.sas-token, or use a source of the SDK's default chain, as AZURE_CLIENT_ID, AZURE_TENANT_ID and AZURE_CLIENT_SECRET",
                             failure);
         }
-        if (AzureRetries.cause(failure, UnknownHostException.class) != null) {
+        if (Causes.first(failure, UnknownHostException.class) != null) {
             return new ObjectStoreException.Transient(
                     "the endpoint's name does not resolve: "
                             + facts

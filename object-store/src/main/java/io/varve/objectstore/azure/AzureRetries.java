@@ -5,6 +5,7 @@ import com.azure.core.http.HttpHeaderName;
 import com.azure.core.http.HttpResponse;
 import com.azure.core.http.policy.RequestRetryCondition;
 import com.azure.core.http.policy.RetryStrategy;
+import io.varve.objectstore.Causes;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.StoreLimits;
 import java.io.IOException;
@@ -77,7 +78,7 @@ final class AzureRetries implements RetryStrategy {
         Throwable failure = condition.getThrowable();
         return failure instanceof IOException
                 && !Thread.currentThread().isInterrupted()
-                && cause(failure, ObjectStoreException.class) == null
+                && Causes.first(failure, ObjectStoreException.class) == null
                 && !isUntrusted(failure);
     }
 
@@ -95,19 +96,7 @@ final class AzureRetries implements RetryStrategy {
 
     /// Whether the server is not who it should be.
     static boolean isUntrusted(Throwable failure) {
-        return cause(failure, CertificateException.class) != null
-                || cause(failure, SSLPeerUnverifiedException.class) != null;
-    }
-
-    /// The first of this type among a failure and its causes.
-    static <T extends Throwable> @Nullable T cause(Throwable failure, Class<T> type) {
-        @Nullable Throwable next = failure;
-        while (next != null) {
-            if (type.isInstance(next)) {
-                return type.cast(next);
-            }
-            next = next.getCause();
-        }
-        return null;
+        return Causes.first(failure, CertificateException.class) != null
+                || Causes.first(failure, SSLPeerUnverifiedException.class) != null;
     }
 }

@@ -3,6 +3,7 @@ package io.varve.objectstore.gcs;
 
 import com.google.api.client.http.HttpResponseException;
 import com.google.auth.Retryable;
+import io.varve.objectstore.Causes;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.StoreOperation;
 import io.varve.objectstore.gcs.GcsFailure.Next;
@@ -55,7 +56,7 @@ final class GcsErrors {
             @Nullable String key,
             IOException failure,
             @Nullable Duration late) {
-        @Nullable ObjectStoreException ours = cause(failure, ObjectStoreException.class);
+        @Nullable ObjectStoreException ours = Causes.first(failure, ObjectStoreException.class);
         if (ours != null) {
             return new GcsFailure(ours, Next.NEVER);
         }
@@ -63,7 +64,7 @@ final class GcsErrors {
         if (failure instanceof GcsRefusal refusal) {
             return new GcsFailure(ofRefusal(refusal, operation, key), next(refusal));
         }
-        if (cause(failure, NoToken.class) != null) {
+        if (Causes.first(failure, NoToken.class) != null) {
             return withoutToken(failure, where);
         }
         if (late != null) {
@@ -72,9 +73,9 @@ final class GcsErrors {
                             "no answer in time: " + where + ", timeMs=" + late.toMillis(), failure),
                     Next.SOON);
         }
-        String facts = where + ", error=" + reason(failure);
-        if (cause(failure, CertificateException.class) != null
-                || cause(failure, SSLPeerUnverifiedException.class) != null) {
+        String facts = where + ", error=" + Causes.reason(failure);
+        if (Causes.first(failure, CertificateException.class) != null
+                || Causes.first(failure, SSLPeerUnverifiedException.class) != null) {
             return new GcsFailure(
                     new ObjectStoreException.Denied(
                             "the server's certificate is not trusted: "
@@ -83,7 +84,7 @@ final class GcsErrors {
                             failure),
                     Next.NEVER);
         }
-        boolean unknown = cause(failure, UnknownHostException.class) != null;
+        boolean unknown = Causes.first(failure, UnknownHostException.class) != null;
         return new GcsFailure(
                 new ObjectStoreException.Transient(
                         unknown
@@ -192,13 +193,13 @@ final class GcsErrors {
     }
 
     private static GcsFailure withoutToken(IOException failure, String where) {
-        @Nullable Retryable said = cause(failure, Retryable.class);
-        @Nullable HttpResponseException answer = cause(failure, HttpResponseException.class);
+        @Nullable Retryable said = Causes.first(failure, Retryable.class);
+        @Nullable HttpResponseException answer = Causes.first(failure, HttpResponseException.class);
         boolean away =
                 ServiceAway.byFailure(failure)
                         || (answer != null && ServiceAway.byStatus(answer.getStatusCode()))
-                        || FAILED_SERVER.matcher(reason(failure)).find();
-        String facts = where + ", error=" + reason(failure);
+                        || FAILED_SERVER.matcher(Causes.reason(failure)).find();
+        String facts = where + ", error=" + Causes.reason(failure);
         if (away || (said != null && said.isRetryable())) {
             return new GcsFailure(
                     new ObjectStoreException.Transient(
@@ -216,7 +217,7 @@ final class GcsErrors {
 
     /// Whether a login of a human, by `gcloud`, is over.
     private static boolean hasExpired(IOException failure) {
-        String reason = reason(failure);
+        String reason = Causes.reason(failure);
         return reason.contains("expired or revoked") || reason.contains("invalid_rapt");
     }
 
@@ -241,26 +242,5 @@ final class GcsErrors {
                 + (key == null ? "" : ", key=" + key)
                 + ", "
                 + address.place();
-    }
-
-    /// The first of this type among a failure and its causes.
-    private static <T> @Nullable T cause(Throwable failure, Class<T> type) {
-        @Nullable Throwable next = failure;
-        while (next != null) {
-            if (type.isInstance(next)) {
-                return type.cast(next);
-            }
-            next = next.getCause();
-        }
-        return null;
-    }
-
-    /// The innermost cause says it best.
-    private static String reason(Throwable failure) {
-        Throwable root = failure;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        return root.getClass().getSimpleName() + ": " + root.getMessage();
     }
 }

@@ -217,7 +217,7 @@ public final class GcsObjectStore implements ObjectStore {
             throws IOException {
         Storage.Objects.Get get = requests.service().objects().get(address.bucket(), key);
         get.setGeneration(generation).setAlt("media");
-        get.getRequestHeaders().setRange(RangedAnswer.header(range));
+        get.getRequestHeaders().setRange(range.header());
         HttpRequest request = requests.request(get);
         // As they are stored, also what others have stored compressed.
         request.setResponseReturnRawInputStream(true);

@@ -23,14 +23,6 @@ final class RangedAnswer {
 
     private RangedAnswer() {}
 
-    static String header(ByteRange range) {
-        return switch (range) {
-            case ByteRange.Span span ->
-                    "bytes=" + span.position() + "-" + (span.position() + span.length() - 1);
-            case ByteRange.Tail tail -> "bytes=-" + tail.length();
-        };
-    }
-
     /// @param requests those that the answer belongs to
     /// @throws ObjectStoreException.Denied the store answered with another range than it was asked
     ///   for
@@ -108,7 +100,7 @@ final class RangedAnswer {
                 "the store answered with another range: key="
                         + key
                         + ", asked="
-                        + header(range)
+                        + range.header()
                         + ", answered="
                         + said,
                 null);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.objectstore.s3;
 
+import io.varve.objectstore.Causes;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.http.ServiceAway;
 import java.time.Duration;
@@ -128,7 +129,7 @@ final class AwsChain implements AwsCredentialsProvider, SdkAutoCloseable {
     }
 
     private static boolean isAway(RuntimeException failure) {
-        SdkServiceException answer = S3Retries.cause(failure, SdkServiceException.class);
+        SdkServiceException answer = Causes.first(failure, SdkServiceException.class);
         if (answer == null) {
             return ServiceAway.byFailure(failure);
         }

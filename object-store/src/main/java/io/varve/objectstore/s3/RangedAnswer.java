@@ -19,14 +19,6 @@ final class RangedAnswer {
 
     private RangedAnswer() {}
 
-    static String header(ByteRange range) {
-        return switch (range) {
-            case ByteRange.Span span ->
-                    "bytes=" + span.position() + "-" + (span.position() + span.length() - 1);
-            case ByteRange.Tail tail -> "bytes=-" + tail.length();
-        };
-    }
-
     /// Reads the whole answer, so that a connection that breaks in its middle is the SDK's to try
     /// again.
     ///
@@ -126,7 +118,7 @@ final class RangedAnswer {
                 "the store answered with another range: key="
                         + key
                         + ", asked="
-                        + header(range)
+                        + range.header()
                         + ", answered="
                         + said,
                 null);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.objectstore.s3;
 
+import io.varve.objectstore.Causes;
 import io.varve.objectstore.ObjectStoreException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
@@ -65,7 +66,7 @@ final class S3Errors {
     /// @param action what was being done, as `put`
     /// @param key of the object, or null for a request about many or about the bucket
     ObjectStoreException translate(String action, @Nullable String key, Throwable failure) {
-        ObjectStoreException ours = S3Retries.cause(failure, ObjectStoreException.class);
+        ObjectStoreException ours = Causes.first(failure, ObjectStoreException.class);
         if (ours != null) {
             return ours;
         }
@@ -217,7 +218,7 @@ final class S3Errors {
     }
 
     private static ObjectStoreException withoutAnswer(Throwable failure, String where) {
-        String facts = where + ", error=" + reason(failure);
+        String facts = where + ", error=" + Causes.reason(failure);
         if (S3Retries.hasCause(failure, CertificateException.class)
                 || S3Retries.hasCause(failure, SSLPeerUnverifiedException.class)) {
             return new ObjectStoreException.Denied(
@@ -266,14 +267,5 @@ final class S3Errors {
             messages.append(next.getMessage()).append('\n');
         }
         return messages.toString();
-    }
-
-    /// The innermost cause says it best.
-    private static String reason(Throwable failure) {
-        Throwable root = failure;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        return root.getClass().getSimpleName() + ": " + root.getMessage();
     }
 }

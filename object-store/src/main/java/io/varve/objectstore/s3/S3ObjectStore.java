@@ -233,7 +233,7 @@ public final class S3ObjectStore implements ObjectStore {
                             .bucket(address.bucket())
                             .key(key)
                             .versionId(version)
-                            .range(RangedAnswer.header(range))
+                            .range(range.header())
                             .overrideConfiguration(deadline)
                             .build();
             return connection.call(client ->
@@ -282,7 +282,7 @@ public final class S3ObjectStore implements ObjectStore {
                                     request ->
                                             request.bucket(address.bucket())
                                                     .key(key)
-                                                    .range(RangedAnswer.header(first)),
+                                                    .range(first.header()),
                                     (answer, bytes) ->
                                             found(
                                                     key,

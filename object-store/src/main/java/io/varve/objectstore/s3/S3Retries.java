@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.varve.objectstore.s3;
 
+import io.varve.objectstore.Causes;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.StoreLimits;
 import java.io.IOException;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.AbortedException;
@@ -84,19 +84,7 @@ final class S3Retries {
     }
 
     static boolean hasCause(Throwable failure, Class<? extends Throwable> type) {
-        return cause(failure, type) != null;
-    }
-
-    /// The first of this type among a failure and its causes.
-    static <T extends Throwable> @Nullable T cause(Throwable failure, Class<T> type) {
-        @Nullable Throwable next = failure;
-        while (next != null) {
-            if (type.isInstance(next)) {
-                return type.cast(next);
-            }
-            next = next.getCause();
-        }
-        return null;
+        return Causes.first(failure, type) != null;
     }
 
     /// The store's word for what went wrong; empty where it said none (answers to HEAD have no

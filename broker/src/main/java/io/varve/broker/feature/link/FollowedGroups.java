@@ -2,9 +2,9 @@
 package io.varve.broker.feature.link;
 
 import io.varve.broker.feature.link.LinkSource.Answer;
-import io.varve.broker.security.Causes;
 import io.varve.manifest.metadata.LinkLeftovers;
 import io.varve.manifest.metadata.LinkRow;
+import io.varve.objectstore.Causes;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ package io.varve.broker.feature.link;
 import io.varve.broker.peers.Codec;
 import io.varve.broker.peers.PeerCall;
 import io.varve.broker.peers.PeerRouter;
-import io.varve.broker.security.Causes;
+import io.varve.objectstore.Causes;
 import io.varve.recovery.Failure;
 import java.time.Duration;
 import java.util.List;

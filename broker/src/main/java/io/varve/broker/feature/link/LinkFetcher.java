@@ -3,13 +3,13 @@ package io.varve.broker.feature.link;
 
 import io.varve.archiver.StepResult;
 import io.varve.broker.config.Secrets;
-import io.varve.broker.security.Causes;
 import io.varve.broker.service.KeyedJobs;
 import io.varve.manifest.PartitionId;
 import io.varve.manifest.metadata.LinkAccidents;
 import io.varve.manifest.metadata.LinkRow;
 import io.varve.manifest.metadata.LinkedTopic;
 import io.varve.manifest.metadata.Tick;
+import io.varve.objectstore.Causes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -3,12 +3,12 @@ package io.varve.broker.feature.link;
 
 import io.varve.broker.read.BatchReads;
 import io.varve.broker.read.ReadOutcome;
-import io.varve.broker.security.Causes;
 import io.varve.broker.shard.LinkedLog;
 import io.varve.broker.state.PartitionView;
 import io.varve.manifest.metadata.LinkAccidents;
 import io.varve.manifest.metadata.LinkedTopic;
 import io.varve.manifest.state.EpochStart;
+import io.varve.objectstore.Causes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

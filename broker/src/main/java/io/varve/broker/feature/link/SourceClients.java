@@ -3,7 +3,7 @@ package io.varve.broker.feature.link;
 
 import io.varve.broker.config.Secrets;
 import io.varve.broker.network.AdminClients;
-import io.varve.broker.security.Causes;
+import io.varve.objectstore.Causes;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.clients.ApiVersions;

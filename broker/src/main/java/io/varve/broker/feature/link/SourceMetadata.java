@@ -2,7 +2,7 @@
 package io.varve.broker.feature.link;
 
 import io.varve.broker.config.Secrets;
-import io.varve.broker.security.Causes;
+import io.varve.objectstore.Causes;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

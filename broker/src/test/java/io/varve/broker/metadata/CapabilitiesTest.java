@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 /// `archive.before.ack`, mounts and direct segments in a rolling upgrade.
-class ArchiveAckSupportTest extends ControllerWorld {
+class CapabilitiesTest extends ControllerWorld {
     private static final String KEY = "archive.before.ack";
     private static final NewTopic WAITING =
             new NewTopic("waiting", 1, (short) 1, Map.of(), Map.of(KEY, "true"));
