@@ -265,7 +265,7 @@ class RestorePointTest {
                                 .create("p", null))
                 .hasMessageContaining("no leader");
         assertThatThrownBy(() -> maker(cluster.store, () -> {}).create("p", null))
-                .hasMessageContaining("no new tick");
+                .hasMessageContaining("no new cut");
         assertThat(names()).isEmpty();
     }
 

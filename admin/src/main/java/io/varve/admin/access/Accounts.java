@@ -98,7 +98,7 @@ public final class Accounts {
             if (ifExists != null) {
                 throw new CommandFailure(
                         CommandFailure.Kind.CONFLICT,
-                        new Failure("user exists: " + name, String.valueOf(ifExists)));
+                        new Failure("user exists: " + name, ifExists));
             }
         } else {
             requireScramName(name);

@@ -98,8 +98,7 @@ public record BucketSight(HttpUser user) {
         return text(message).equals(message)
                 ? failure
                 : new CommandFailure(
-                        failure.kind(),
-                        new Failure("it could not be done", String.valueOf(FreeText.HIDDEN)));
+                        failure.kind(), new Failure("it could not be done", FreeText.HIDDEN));
     }
 
     public String text(String text) {

@@ -128,7 +128,7 @@ public final class PointMaker {
         if (noTick.isPresent()) {
             throw new RecoveryException(
                     new Failure(
-                            "no restore point was made, because the cluster cannot take a tick: "
+                            "no restore point was made, because the cluster cannot take a cut: "
                                     + noTick.get(),
                             "`varve cluster health` shows why"));
         }
@@ -146,7 +146,7 @@ public final class PointMaker {
         if (WholeObjects.putOnce(store, point.key(), MarkerCodec.encode(point))
                 instanceof PutOnce.Theirs) {
             if (name == null) {
-                throw new Overtaken("another point has this tick's time as its name");
+                throw new Overtaken("another point has this cut's time as its name");
             }
             throw exists(new ObjectName.RestorePoint(point.tick(), name));
         }

@@ -80,7 +80,7 @@ record ShardAtTick(
         }
         if (walk.endIndex() != endIndex) {
             throw new CorruptObjectException(
-                    "journals do not end at the tick: shard="
+                    "journals do not end at the cut: shard="
                             + shard
                             + ", end="
                             + walk.endIndex()

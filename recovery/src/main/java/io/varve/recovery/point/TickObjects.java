@@ -145,7 +145,7 @@ final class TickObjects {
             }
         }
         throw new CorruptObjectException(
-                "the bucket has no new tick; a cluster takes none while a broker of a version without ticks runs");
+                "the bucket has no new cut; a cluster takes none while a broker of a version without cuts runs");
     }
 
     private static boolean hasTick(ByteBuffer batches) {
@@ -253,7 +253,7 @@ final class TickObjects {
         }
         if (reach.known().exists()) {
             throw new CorruptObjectException(
-                    "every manifest version reaches beyond the tick: topic="
+                    "every manifest version reaches beyond the cut: topic="
                             + reach.topicName()
                             + ", partition="
                             + reach.id().partition());

@@ -402,9 +402,7 @@ public final class BucketSnapshot {
                         .findFirst();
         if (damage.isPresent()) {
             throw new RecoveryException(
-                    new Failure(
-                            String.valueOf(damage.get().message()),
-                            "`varve bucket repair` may help"));
+                    new Failure(damage.get().message(), "`varve bucket repair` may help"));
         }
         return starts;
     }

@@ -77,7 +77,7 @@ final class PastHistory {
                 || metadata.history().ticks().isEmpty()) {
             throw new RecoveryException(
                     new Failure(
-                            "the metadata of that tick is missing or damaged",
+                            "the metadata of that cut is missing or damaged",
                             "prefix="
                                     + BucketKeys.shardPrefix(ofMetadata)
                                     + ", index="

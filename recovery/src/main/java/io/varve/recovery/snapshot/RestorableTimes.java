@@ -57,7 +57,7 @@ public record RestorableTimes(
     public String text() {
         return "any time from "
                 + from
-                + " until now can be restored, the newest tick is of "
+                + " until now can be restored, the newest cut is of "
                 + newestTick;
     }
 }

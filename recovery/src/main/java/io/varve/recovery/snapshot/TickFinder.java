@@ -78,8 +78,7 @@ public final class TickFinder {
                 .map(TickLog.Found::place)
                 .orElseThrow(() ->
                         new RecoveryException(
-                                "the bucket has no tick of a generation: generation="
-                                        + generation));
+                                "the bucket has no cut of a generation: generation=" + generation));
     }
 
     /// A generation's tick at a time, or else its first one after that; empty when the bucket has
@@ -105,7 +104,7 @@ public final class TickFinder {
                 window(lineage, lived)
                         .orElseThrow(() ->
                                 new RecoveryException(
-                                        "the bucket has no tick, so only its newest state can be restored: an earlier version wrote it, or the cluster never ran"));
+                                        "the bucket has no cut, so only its newest state can be restored: an earlier version wrote it, or the cluster never ran"));
         if (time.isAfter(times.now().plus(CLOCK_SLACK))) {
             throw refused("this time is in the future", time, ", now=" + times.now());
         }
@@ -128,7 +127,7 @@ public final class TickFinder {
                 break; // an older generation's last tick would hide all that this one did
             }
         }
-        throw refused("the bucket has no tick as old as this time", time, "");
+        throw refused("the bucket has no cut as old as this time", time, "");
     }
 
     private Moment.Exact before(Moment.Before record)

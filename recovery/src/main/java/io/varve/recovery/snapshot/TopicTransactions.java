@@ -94,7 +94,7 @@ public record TopicTransactions(Map<PartitionId, Set<Long>> committed, List<Find
             findings.add(
                     mayBeTorn(
                             topic,
-                            "some partitions end at the deletion, others at the tick before it"));
+                            "some partitions end at the deletion, others at the cut before it"));
         }
         return new TopicTransactions(committed, findings);
     }

@@ -125,9 +125,7 @@ public final class TopicGroups {
         Optional<Finding> damage = read.findings().stream().filter(Finding::isLoss).findFirst();
         if (damage.isPresent()) {
             throw new RecoveryException(
-                    new Failure(
-                            String.valueOf(damage.get().message()),
-                            "`varve bucket repair` may help"));
+                    new Failure(damage.get().message(), "`varve bucket repair` may help"));
         }
         Map<String, Uuid> ids = new HashMap<>();
         topics.forEach(topic -> ids.put(topic.name(), topic.id()));

@@ -297,7 +297,7 @@ public final class KeyRepair {
         }
         if (!lost.isEmpty()) {
             throw new RecoveryException(
-                    new Failure(String.valueOf(lost.getFirst()), "`varve bucket repair` may help"));
+                    new Failure(lost.getFirst(), "`varve bucket repair` may help"));
         }
     }
 }
