@@ -211,7 +211,7 @@ class RestoreToMomentTest {
         Map.of(
                         new Moment.At(good.plus(Duration.ofHours(2))), "in the future",
                         new Moment.At(good.minus(Duration.ofDays(2))), "before the restore window",
-                        new Moment.At(good.minus(Duration.ofHours(1))), "no tick as old as",
+                        new Moment.At(good.minus(Duration.ofHours(1))), "no cut as old as",
                         new Moment.Point("nope"), "no such restore point")
                 .forEach((moment, fact) ->
                         assertThatThrownBy(() -> run(cluster.store, moment, 0))
