@@ -1,4 +1,4 @@
-@import io.varve.broker.lag.*
+@import io.varve.broker.feature.lag.*
 @import io.varve.console.groups.*
 @import io.varve.console.site.*
 @param Frame frame
