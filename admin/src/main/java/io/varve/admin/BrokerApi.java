@@ -25,11 +25,15 @@ public interface BrokerApi {
                 JsonNode error = read(JsonNode.class).path("error");
                 String message = error.path("message").asText("status " + status);
                 String remedy = error.path("remedy").asText("");
+                // Some routes give the whole line as their message, and that says where.
                 Failure told =
                         remedy.isEmpty() ? Failure.received(message) : new Failure(message, remedy);
                 throw new CommandFailure(
                         CommandFailure.Kind.ofStatus(status),
-                        new Failure(told.message(), place, told.remedy()));
+                        new Failure(
+                                told.message(),
+                                remedy.equals(told.remedy()) ? place : "",
+                                told.remedy()));
             }
             return read(type);
         }

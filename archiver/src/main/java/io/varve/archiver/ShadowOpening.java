@@ -131,7 +131,7 @@ final class ShadowOpening {
                                                         + key
                                                         + ", facts="
                                                         + foreign.facts()));
-                        case JournalCursor.Readable read -> {
+                        case JournalCursor.Opened read -> {
                             PackIndex index = read.contents().index();
                             String missing =
                                     lost.writeUntil(JournalCursor.firstIndexOf(read.object()));

@@ -178,7 +178,8 @@ class KeepLaterTest {
         await().until(() -> at().read("expired").isEmpty());
 
         assertThat(keepLater("expired", cut).err())
-                .contains("retention would delete these records again, so it is on hold");
+                .contains(
+                        "retention would delete these records again, so the undo puts it on hold");
 
         // Once this topic is empty, retention has had its turn.
         at().done("topic create witness --partitions 1 --config retention.ms=1");

@@ -155,7 +155,7 @@ class RecoverUndoTest {
         at.done("topic add-partitions trimmed -n 1");
 
         assertThat(at.refused("recover undo --yes " + ids("topic-grown", "trimmed").getFirst()))
-                .contains("varve recover run --topic trimmed --at 20");
+                .contains("varve recover run --topic trimmed --at @1.");
         assertThat(at.refused("recover undo --yes " + ids("topic-created", "trimmed").getFirst()))
                 .contains("varve topic delete trimmed");
         for (String id : List.of("14:02", "0-00000000", "zzzzzzzzz-00000000")) {

@@ -6,7 +6,6 @@ import io.varve.broker.config.TopicConfigs;
 import io.varve.broker.state.Leadership;
 import io.varve.broker.state.ShardListener;
 import io.varve.manifest.PartitionId;
-import io.varve.manifest.metadata.ShardRow.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -140,26 +139,16 @@ public final class Controller implements AutoCloseable {
     }
 
     private Plan<Registration> registration(MetadataImage image, BrokerIdentity broker) {
-        BrokerRegistration known = image.cluster().broker(broker.nodeId());
-        Replica replica = new Replica(broker.nodeId(), broker.peerBits());
         ApiError refusal =
                 MembershipPlans.refusal(
                         image, broker, capabilities, () -> sessions.live(broker.nodeId()));
-        if (refusal.isFailure()) {
-            return new Plan<>(List.of(), Registration.failed(refusal));
-        }
-        long epoch = ports.metadata().appliedEnd();
-        List<ApiMessageAndVersion> records = new ArrayList<>(MembershipPlans.features(image));
-        records.addAll(MembershipPlans.registration(image, broker, epoch));
-        if (broker.nodeId() == nodeId()) {
-            records.addAll(ShardPlans.founded(image, settings.foundedShards(), replica));
-        }
-        records.addAll(ShardPlans.replaced(image, replica));
-        long current =
-                known != null && known.incarnationId().equals(broker.incarnation())
-                        ? known.epoch()
-                        : epoch;
-        return new Plan<>(records, new Registration(current, true, ApiError.NONE));
+        return refusal.isFailure()
+                ? new Plan<>(List.of(), Registration.failed(refusal))
+                : MembershipPlans.admission(
+                        image,
+                        broker,
+                        ports.metadata().appliedEnd(),
+                        broker.nodeId() == nodeId() ? settings.foundedShards() : List.of());
     }
 
     /// A broker's sign of life. Clients hear of it when it has applied its own registration, and no

@@ -64,6 +64,25 @@ final class MembershipPlans {
                 .orElse(ApiError.NONE);
     }
 
+    /// Registers a broker that may.
+    ///
+    /// @param epoch where the records will stand at the earliest
+    /// @param founded the shards with which this broker has founded the cluster
+    static Plan<Registration> admission(
+            MetadataImage image, BrokerIdentity broker, long epoch, List<ShardId> founded) {
+        BrokerRegistration known = image.cluster().broker(broker.nodeId());
+        Replica replica = new Replica(broker.nodeId(), broker.peerBits());
+        List<ApiMessageAndVersion> records = new ArrayList<>(features(image));
+        records.addAll(registration(image, broker, epoch));
+        records.addAll(ShardPlans.founded(image, founded, replica));
+        records.addAll(ShardPlans.replaced(image, replica));
+        long current =
+                known != null && known.incarnationId().equals(broker.incarnation())
+                        ? known.epoch()
+                        : epoch;
+        return new Plan<>(records, new Registration(current, true, ApiError.NONE));
+    }
+
     /// Feature levels that a new cluster gets; nothing when it has them.
     static List<ApiMessageAndVersion> features(MetadataImage image) {
         List<ApiMessageAndVersion> records = new ArrayList<>();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.admin.CommandFailure;
 import io.varve.broker.http.HttpUser;
+import io.varve.recovery.Failure;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -70,7 +71,7 @@ class JobsTest {
                         AUDIT,
                         "Audit",
                         _ -> {
-                            throw new CommandFailure("no key; give one");
+                            throw new CommandFailure(new Failure("no key", "give one"));
                         });
 
         assertThat(ended(job).state()).isEqualTo(Job.State.FAILED);

@@ -70,7 +70,7 @@ public final class JournalCursor {
     }
 
     /// The object is a pack that can be read.
-    public sealed interface Readable extends Step {
+    public sealed interface Opened extends Step {
         Contents contents();
 
         default PackFacts facts() {
@@ -87,7 +87,7 @@ public final class JournalCursor {
     }
 
     /// The object is what its key says.
-    public sealed interface Whole extends Readable {}
+    public sealed interface Whole extends Opened {}
 
     /// The object is a journal with entries.
     public record Next(ObjectInfo object, Contents contents) implements Whole {}
@@ -96,7 +96,7 @@ public final class JournalCursor {
     public record End(ObjectInfo object, Contents contents) implements Whole {}
 
     /// The object belongs to another cluster, shard or key, or is no journal.
-    public record Foreign(ObjectInfo object, Contents contents) implements Readable {}
+    public record Foreign(ObjectInfo object, Contents contents) implements Opened {}
 
     /// The object is gone.
     public record Missing(ObjectInfo object, ObjectStoreException.NotFound error) implements Step {}

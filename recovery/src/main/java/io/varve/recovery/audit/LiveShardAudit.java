@@ -379,7 +379,7 @@ final class LiveShardAudit {
             fold.next(
                     object,
                     JournalCursor.firstIndexOf(object),
-                    step instanceof JournalCursor.Readable read
+                    step instanceof JournalCursor.Opened read
                             ? new Reading.Whole<>(read.contents().index())
                             : Objects.requireNonNull(bad.remove(object.key())),
                     strays);

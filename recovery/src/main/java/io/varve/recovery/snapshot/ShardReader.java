@@ -334,8 +334,8 @@ final class ShardReader {
             switch (Objects.requireNonNull(cursor.next())) {
                 case JournalCursor.Missing _ -> missing.add(ref.key());
                 case JournalCursor.Damaged journal ->
-                        findings.add(damaged(journal, Severity.WARNING));
-                case JournalCursor.Readable read
+                        findings.add(JournalFindings.damaged(journal, Severity.WARNING));
+                case JournalCursor.Opened read
                         when isWhatItsRefSays(ref, read.contents().index()) -> {
                     refs.add(ref);
                     journals.add(
@@ -345,8 +345,10 @@ final class ShardReader {
                                     read.contents().fetched(),
                                     read.contents().thinned()));
                 }
-                case JournalCursor.Readable other ->
-                        findings.add(wrongIdentity(ref.key(), other.facts(), Severity.WARNING));
+                case JournalCursor.Opened other ->
+                        findings.add(
+                                JournalFindings.wrongIdentity(
+                                        ref.key(), other.facts(), Severity.WARNING));
             }
         }
         if (!missing.isEmpty()) {
@@ -368,15 +370,6 @@ final class ShardReader {
         return new JournalCursor(survey.shard(), clusterId, objects, atOnce, by);
     }
 
-    private static Finding damaged(JournalCursor.Damaged journal, Severity severity) {
-        String key = journal.object().key();
-        return Finding.of(
-                Kind.CRC_MISMATCH,
-                severity,
-                key,
-                "journal cannot be read: key=" + key + ", " + journal.error().getMessage());
-    }
-
     /// Of this cluster, the shard of its key (perhaps of an older generation), and as long as when
     /// it was named.
     private boolean isWhatItsRefSays(JournalRef ref, PackIndex index) {
@@ -392,17 +385,6 @@ final class ShardReader {
                 && facts.firstIndex() == ref.firstIndex()
                 && facts.endIndex() == ref.endIndex()
                 && index.objectBytes() == ref.bytes();
-    }
-
-    private static Finding wrongIdentity(String key, PackFacts facts, Severity severity) {
-        return Finding.of(
-                Kind.WRONG_IDENTITY,
-                severity,
-                key,
-                "another object lies under this journal's key: key="
-                        + key
-                        + ", "
-                        + facts.identity());
     }
 
     private void readJournals() throws ObjectStoreException {
@@ -427,9 +409,10 @@ final class ShardReader {
                 case JournalCursor.Foreign other ->
                         passOver(
                                 object,
-                                wrongIdentity(object.key(), other.facts(), Severity.CORRUPT));
+                                JournalFindings.wrongIdentity(
+                                        object.key(), other.facts(), Severity.CORRUPT));
                 case JournalCursor.Damaged journal ->
-                        passOver(object, damaged(journal, Severity.CORRUPT));
+                        passOver(object, JournalFindings.damaged(journal, Severity.CORRUPT));
                 case JournalCursor.Missing _ ->
                         passOver(
                                 object,
@@ -470,7 +453,12 @@ final class ShardReader {
         }
         if (!broken && facts.firstIndex() != walk.endIndex()) {
             if (passedOver != walk.endIndex()) {
-                findings.add(hole(facts.firstIndex()));
+                findings.add(
+                        JournalFindings.hole(
+                                survey.shard(),
+                                walk.endIndex(),
+                                facts.firstIndex(),
+                                checkpointIndex.isPresent()));
             }
             leap(facts.firstIndex());
         }
@@ -502,23 +490,6 @@ final class ShardReader {
         } else {
             broken = true;
         }
-    }
-
-    private Finding hole(long nextIndex) {
-        String key = BucketKeys.journal(survey.shard(), walk.endIndex());
-        return Finding.of(
-                Kind.JOURNAL_HOLE,
-                Severity.LOST,
-                key,
-                (metadata == null
-                                ? "journals are missing, and what only they held is lost: shard="
-                                : "journals of the metadata are missing, and changes of topics, settings and users in them are lost: shard=")
-                        + survey.shard()
-                        + ", fromIndex="
-                        + walk.endIndex()
-                        + ", toIndex="
-                        + nextIndex
-                        + (checkpointIndex.isEmpty() ? ", no checkpoint exists" : ""));
     }
 
     private void seen(PackIndex index) {

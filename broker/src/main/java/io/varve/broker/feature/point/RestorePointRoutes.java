@@ -10,7 +10,6 @@ import io.varve.manifest.VersionTooNewException;
 import io.varve.objectstore.ObjectStore;
 import io.varve.objectstore.ObjectStoreException;
 import io.varve.objectstore.TimeText;
-import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.history.PastOffsets;
 import io.varve.recovery.point.PointChanges;
@@ -154,7 +153,7 @@ public final class RestorePointRoutes {
             try {
                 return HttpAnswer.json(200, work.answer(query));
             } catch (RecoveryException | CorruptObjectException | VersionTooNewException e) {
-                return HttpAnswer.error(409, Failure.of(e));
+                return HttpAnswer.error(409, String.valueOf(e.getMessage()), "");
             } catch (ObjectStoreException e) {
                 return HttpAnswer.error(
                         503,

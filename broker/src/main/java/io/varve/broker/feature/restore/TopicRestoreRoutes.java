@@ -9,7 +9,6 @@ import io.varve.broker.http.Route;
 import io.varve.broker.metadata.TopicsToRestore;
 import io.varve.manifest.VersionTooNewException;
 import io.varve.manifest.whole.Json;
-import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import io.varve.recovery.topic.TopicRequest;
 import java.io.IOException;
@@ -116,7 +115,7 @@ public final class TopicRestoreRoutes {
         try {
             return HttpAnswer.json(200, step.of(run));
         } catch (RecoveryException | VersionTooNewException e) {
-            return HttpAnswer.error(409, Failure.of(e));
+            return HttpAnswer.error(409, String.valueOf(e.getMessage()), "");
         } catch (IOException | PlanMeter.TooLarge e) {
             return HttpAnswer.error(
                     503,

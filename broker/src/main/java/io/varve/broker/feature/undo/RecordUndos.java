@@ -210,7 +210,7 @@ public final class RecordUndos {
             fronts.put(topic.present().id(), topic.fronts());
             if (topic.guard().isPresent()) {
                 notes.add(
-                        "retention would delete these records again, so it is on hold: topic="
+                        "retention would delete these records again, so the undo puts it on hold: topic="
                                 + name
                                 + "; the hold ends when the topic's settings keep them, or by `varve recover resume-retention`");
             } else if (topic.someExpire()) {

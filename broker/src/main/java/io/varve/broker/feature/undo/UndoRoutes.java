@@ -6,7 +6,6 @@ import io.varve.broker.http.HttpQuery;
 import io.varve.broker.http.Route;
 import io.varve.manifest.VersionTooNewException;
 import io.varve.manifest.whole.Json;
-import io.varve.recovery.Failure;
 import io.varve.recovery.RecoveryException;
 import java.io.IOException;
 import java.util.List;
@@ -47,7 +46,7 @@ public final class UndoRoutes {
         try {
             return HttpAnswer.json(200, undos.undo(request, query.user(), runs));
         } catch (RecoveryException | VersionTooNewException e) {
-            return HttpAnswer.error(409, Failure.of(e));
+            return HttpAnswer.error(409, String.valueOf(e.getMessage()), "");
         } catch (IOException e) {
             return HttpAnswer.error(
                     503, String.valueOf(e.getMessage()), "run it again, it goes on where it was");
